@@ -82,6 +82,16 @@ class ServerTest(unittest.TestCase):
                       self.raftproof(2, "replay", self.script("end_stream stream=a")).stderr)
         self.assertIn("after_bytes=N", self.raftproof(0, "explain", "reset_connection").stdout)
 
+    def test_a_soak_test_plots_each_resource(self):
+        trace = self.work / "soak.textproto"
+        trace.write_text('format: 1 subject { options { name: "phase" value: "soak_on_disk" } }\n'
+                         'setup { name: "drive" is: "server" } actions { do: "soak" }\n')
+        story = self.raftproof(0, "view", trace, "--story", "--html", "page.html").stdout
+        self.assertGreaterEqual(story.count("The resources are measured after"), 2)
+        page = (self.work / "page.html").read_text()
+        for title in ("Heap in kB", "Blocks of the heap", "Connections", "Timers", "Files"):
+            self.assertIn(f"<h2>{title}</h2><svg", page)
+
     def test_the_program_has_the_server_built_only_if_it_needs_it(self):
         build = self.work / "build"
         build.write_text(f"#!/bin/sh\nln -s {BUILT / 'raftproof_server'} {self.server}\n")

@@ -25,7 +25,14 @@ struct Timeline {
     bool up = false;
     raft::Index applied = 0;
     uint64_t received_bytes = 0;  // From other members, since the start.
+    // Only in `idle_samples`.
+    uint64_t heap_bytes = 0;
+    uint64_t heap_blocks = 0;
+    uint64_t connections = 0;
+    uint64_t timers = 0;
+    uint64_t files = 0;
   };
+  using Samples = std::vector<std::vector<Sample>>;  // By id - 1.
 
   // A client's request that has a part in the violation.
   struct Request {
@@ -37,7 +44,8 @@ struct Timeline {
 
   std::vector<Event> events;
   std::vector<Request> requests_at_fault;
-  std::vector<std::vector<Sample>> samples;  // By id - 1.
+  Samples samples;
+  Samples idle_samples;  // Of a soak test, each after a compaction.
 };
 
 // A figure of one run. Reports show the distribution for each name.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -75,23 +76,23 @@ uint64_t GridStep(uint64_t range) {
 // One field of the samples over time, with a line per member.
 class TimelinePlot {
  public:
-  TimelinePlot(const Timeline& timeline, uint64_t Timeline::Sample::* field,
-               double unit)
-      : timeline_(timeline), field_(field), unit_(unit) {
-    for (const auto& samples : timeline.samples) {
+  TimelinePlot(const Timeline::Samples& all,
+               std::span<const Timeline::Event> events,
+               uint64_t Timeline::Sample::* field, double unit)
+      : samples_(all), events_(events), field_(field), unit_(unit) {
+    for (const auto& samples : all) {
       for (const Timeline::Sample& sample : samples) {
         end_ms_ = std::max(end_ms_, sample.time_ms);
         top_ = std::max(top_, sample.*field);
       }
     }
-    if (!timeline.events.empty())
-      end_ms_ = std::max(end_ms_, timeline.events.back().time_ms);
+    if (!events.empty()) end_ms_ = std::max(end_ms_, events.back().time_ms);
   }
 
   std::string Html(std::string_view title) const {
     std::string svg = Grid();
-    for (size_t i = 0; i < timeline_.samples.size(); ++i) svg += Line(i + 1);
-    for (const Timeline::Event& event : timeline_.events) svg += Mark(event);
+    for (size_t i = 0; i < samples_.size(); ++i) svg += Line(i + 1);
+    for (const Timeline::Event& event : events_) svg += Mark(event);
     return fmt::format(
         "<h2>{0}</h2><svg class='plot' role='img' aria-label='{0}' viewBox='0 "
         "0 1000 280'>{1}</svg>\n",
@@ -122,7 +123,7 @@ class TimelinePlot {
   std::string Line(raft::NodeId id) const {
     std::string path;
     bool was_up = false;
-    for (const Timeline::Sample& sample : timeline_.samples[id - 1]) {
+    for (const Timeline::Sample& sample : samples_[id - 1]) {
       if (sample.up) {
         path += fmt::format("{}{} {}", was_up ? 'L' : 'M', X(sample.time_ms),
                             Y(sample.*field_));
@@ -144,7 +145,7 @@ class TimelinePlot {
     }
     if (event.kind != Timeline::Kind::kSnapshot) return "";
     uint64_t value = 0;
-    for (const Timeline::Sample& sample : timeline_.samples[event.node - 1]) {
+    for (const Timeline::Sample& sample : samples_[event.node - 1]) {
       if (sample.time_ms <= event.time_ms && sample.up) value = sample.*field_;
     }
     return fmt::format(
@@ -153,12 +154,35 @@ class TimelinePlot {
         X(event.time_ms), Y(value), event.node, AsHtmlText(EventLine(event)));
   }
 
-  const Timeline& timeline_;
+  const Timeline::Samples& samples_;
+  const std::span<const Timeline::Event> events_;
   uint64_t Timeline::Sample::* const field_;
   const double unit_;
   uint64_t end_ms_ = 1;
   uint64_t top_ = 1;
 };
+
+std::string ResourcePlots(const Timeline::Samples& idle) {
+  using Sample = Timeline::Sample;
+  return "<br>Each point is an idle moment after a compaction.</p>\n" +
+         TimelinePlot(idle, {}, &Sample::heap_bytes, 1e3).Html("Heap in kB") +
+         TimelinePlot(idle, {}, &Sample::heap_blocks, 1)
+             .Html("Blocks of the heap") +
+         TimelinePlot(idle, {}, &Sample::connections, 1).Html("Connections") +
+         TimelinePlot(idle, {}, &Sample::timers, 1).Html("Timers") +
+         TimelinePlot(idle, {}, &Sample::files, 1).Html("Files");
+}
+
+std::string ProgressPlots(const Timeline& timeline) {
+  using Sample = Timeline::Sample;
+  return "<br>A dot marks the start of a snapshot. A dotted line marks a fault "
+         "or its end, with the number of its action.</p>\n" +
+         TimelinePlot(timeline.samples, timeline.events, &Sample::applied, 1)
+             .Html("Applied index") +
+         TimelinePlot(timeline.samples, timeline.events,
+                      &Sample::received_bytes, 1e6)
+             .Html("MB sent to each member");
+}
 
 }  // namespace
 
@@ -178,13 +202,8 @@ std::string TimelinePage(const Frames& frames) {
     page += fmt::format("<b style='color: var(--t{0})'>&#9473; Member {0}</b> ",
                         id);
   }
-  page +=
-      "<br>A dot marks the start of a snapshot. A dotted line marks a fault or "
-      "its end, with the number of its action.</p>\n";
-  page += TimelinePlot(timeline, &Timeline::Sample::applied, 1)
-              .Html("Applied index");
-  page += TimelinePlot(timeline, &Timeline::Sample::received_bytes, 1e6)
-              .Html("MB sent to each member");
+  page += timeline.idle_samples.empty() ? ProgressPlots(timeline)
+                                        : ResourcePlots(timeline.idle_samples);
   page += fmt::format(
       "<h2>Events</h2><pre>{}</pre><details><summary>With the members' log "
       "lines</summary><pre>{}</pre></details>",

@@ -9,7 +9,8 @@ namespace harness {
 
 // A line per event. `with_log` adds the members' log lines.
 std::string TimelineText(const Frames& frames, bool with_log);
-// A page that plots each member's applied index and the bytes sent to it.
+// A page that plots each member's applied index and the bytes sent to it, or
+// for a soak test its heap, connections, timers and files.
 std::string TimelinePage(const Frames& frames);
 
 }  // namespace harness

@@ -20,7 +20,16 @@ std::vector<NamedAction> FaultPhaseRows() {
   using enum Verb;
   return {
       {"wait", kTick, {}, {kWaitMs}, "Time passes, by default 100 ms."},
-      {"get", kRead, {}, {kNode, kKey, kRepeats}, "A client reads a key."},
+      {"list_members",
+       kRead,
+       kListMembers,
+       {kNode},
+       "A client lists the members with their addresses."},
+      {"get",
+       kRead,
+       {},
+       {kNode, kKey, kRepeats, kHeadBytes},
+       "A client reads a key. `head_bytes` adds a header of that length."},
       {"put",
        kPropose,
        0,
@@ -47,6 +56,11 @@ std::vector<NamedAction> FaultPhaseRows() {
        4,
        {kNode, kRepeats},
        "A client deletes that key if it has the value last seen."},
+      {"put_many",
+       kPropose,
+       kPutMany,
+       {kNode, kRepeats},
+       "Clients write short values to `repeats` + 1 other keys at once."},
       {"add_spare", kChange, 0, {kNode}, "The spare is added as a voter."},
       {"remove_spare", kChange, 1, {kNode}, "The spare is removed."},
       {"add_spare_as_learner",
@@ -55,6 +69,12 @@ std::vector<NamedAction> FaultPhaseRows() {
        {kNode},
        "The spare is added as a learner."},
       {"promote_spare", kChange, 3, {kNode}, "The spare becomes a voter."},
+      {"change_address",
+       kChange,
+       kChangeAddress,
+       {kNode, kMember},
+       "A member, by default the last one, gets the other of its machine's 2 "
+       "addresses."},
       FaultRow(Fault::kReset, "reset_connection",
                {kNode, kPeer, kStream, kAfterBytes, kEnd, kConnection},
                "One end of a connection is reset, once so many more bytes have "
@@ -83,9 +103,10 @@ std::vector<NamedAction> FaultPhaseRows() {
                "once."),
       FaultRow(Fault::kSlowWorker, "slow_worker", {kNode, kWorker, kRoundMs},
                "Each round of that worker takes up to so long."),
-      FaultRow(Fault::kSlowClient, "slow_client", {kNode, kHabit},
-               "A client misbehaves. One that trickles sends a byte per "
-               "second."),
+      FaultRow(
+          Fault::kSlowClient, "slow_client", {kNode, kHabit},
+          "A client misbehaves. One that trickles sends a byte per "
+          "second, and so does one that ignores the refusal of its long body."),
       FaultRow(Fault::kStop, "stop", {kNode},
                "The member shuts down in good order."),
   };
@@ -140,6 +161,16 @@ const ActionTable& FaultPhaseActions() {
 const ActionTable& LoadPhaseActions() {
   static const ActionTable table = {"Servers under load",
                                     parameter::LoadPhaseRows()};
+  return table;
+}
+
+const ActionTable& SoakPhaseActions() {
+  static const ActionTable table = {
+      "Servers in a soak test",
+      {parameter::FaultRow(
+          Fault::kSoak, "soak", {},
+          "The whole [soak test](server-simulation.md#soak-tests). "
+          "Options select its disturbances.")}};
   return table;
 }
 

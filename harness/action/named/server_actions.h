@@ -26,7 +26,14 @@ enum class Fault : uint8_t {
   kLeaderDies = 9,
   kLongValue = 10,
   kFlipBit = 11,
+  kSoak = 12,
 };
+
+// The `option` of a `propose` that writes many keys, of a `read` that lists the
+// members, and of a `change` that gives a member another address.
+inline constexpr uint64_t kPutMany = 5;
+inline constexpr uint64_t kListMembers = 1;
+inline constexpr uint64_t kChangeAddress = 4;
 
 // Returns nothing unless `action` is a `fail`. A phase ignores a fault that it
 // lacks.
@@ -46,7 +53,7 @@ inline constexpr auto kStreams = std::to_array<std::string_view>(
     {"messages", "appends", "snapshot_post", "other_post", "probe", "client"});
 inline constexpr auto kHabits = std::to_array<std::string_view>(
     {"stops_in_head", "stops_in_body", "trickles", "reads_nothing", "pipelines",
-     "closes_in_body"});
+     "closes_in_body", "ignores_refusal"});
 inline constexpr auto kWorkers =
     std::to_array<std::string_view>({"read", "append", "snapshot", "apply"});
 inline constexpr auto kEnds =
@@ -70,6 +77,8 @@ inline constexpr Parameter kPeer = {"peer", &Action::peer};
 inline constexpr Parameter kWaitMs = {"ms", &Action::option};
 inline constexpr Parameter kKey = {"key", &Action::key};
 inline constexpr Parameter kValueBytes = {"value_bytes", &Action::index};
+inline constexpr Parameter kHeadBytes = {"head_bytes", &Action::index};
+inline constexpr Parameter kMember = {"member", &Action::peer};
 inline constexpr Parameter kRepeats = {"repeats", &Action::nth};
 
 inline constexpr Parameter kStream = Choice("stream", &Action::key, kStreams);
@@ -99,5 +108,6 @@ inline constexpr Parameter kVariant = {"", &Action::nth};
 
 const ActionTable& FaultPhaseActions();
 const ActionTable& LoadPhaseActions();
+const ActionTable& SoakPhaseActions();
 
 }  // namespace harness::server_sim

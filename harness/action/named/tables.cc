@@ -1,6 +1,7 @@
 #include "harness/action/named/tables.h"
 
 #include <algorithm>
+#include <string_view>
 
 #include "harness/action/named/node_faults.h"
 #include "harness/action/named/server_actions.h"
@@ -13,13 +14,16 @@ const ActionTable& ActionsOf(const Setup& setup,
   const auto drive = static_cast<Drive>(setup.drive);
   if (drive == Drive::kNode) return NodeFaults();
   if (drive == Drive::kServer) {
-    const bool has_load =
-        subject != nullptr &&
-        std::ranges::any_of(subject->options, [](const auto& option) {
-          return option.first == "phase" && option.second != "faults";
-        });
-    return has_load ? server_sim::LoadPhaseActions()
-                    : server_sim::FaultPhaseActions();
+    const auto has_phase = [subject](std::string_view prefix) {
+      return subject != nullptr &&
+             std::ranges::any_of(subject->options, [&](const auto& option) {
+               return option.first == "phase" &&
+                      option.second.starts_with(prefix);
+             });
+    };
+    if (has_phase("soak")) return server_sim::SoakPhaseActions();
+    return has_phase("load") ? server_sim::LoadPhaseActions()
+                             : server_sim::FaultPhaseActions();
   }
   if (subject != nullptr) return SubjectFaults();
   return drive == Drive::kDisk ? DiskFaults() : CoreFaults();
@@ -31,7 +35,8 @@ std::vector<const ActionTable*> ActionTables() {
           &SubjectFaults(),
           &NodeFaults(),
           &server_sim::FaultPhaseActions(),
-          &server_sim::LoadPhaseActions()};
+          &server_sim::LoadPhaseActions(),
+          &server_sim::SoakPhaseActions()};
 }
 
 }  // namespace harness

@@ -14,7 +14,8 @@ using Digits = std::initializer_list<std::pair<Parameter, uint64_t>>;
 class ActionDrawer {
  public:
   ActionDrawer(const Settings& settings, Random& random)
-      : setup_(settings.setup),
+      : settings_(settings),
+        setup_(settings.setup),
         compacts_early_(settings.log_kept == 2),
         random_(random) {}
 
@@ -27,6 +28,8 @@ class ActionDrawer {
           &Self::BreakSnapshot, &Self::Slowness, &Self::Administer}) {
       kinds.insert(kinds.end(), OneOf({0, 0, 1, 2}), kind);
     }
+    if (settings_.frame_bytes != 0 || settings_.outbox_bytes != 0)
+      kinds.push_back(&Self::Burst);
     // A later fault may undo a stall, so short runs show more of those.
     count = std::max<size_t>(count / OneOf({1, 2, 4}), 1);
     Tick(OneOf({100, 2500, 2500}));
@@ -83,12 +86,32 @@ class ActionDrawer {
   }
   void Pause() { Tick(OneOf({1, 5, 30, 200, 1000, 2500})); }
 
+  uint64_t HeadBytes() {
+    if (random_.Below(settings_.head_bytes != 0 ? 2 : 16) != 0) return 0;
+    const uint64_t limit = settings_.head_bytes_max();
+    return OneOf({limit - 200, limit + 1, 4 * limit});
+  }
+
+  // A member that returns gets many tiny entries at once.
+  void Burst() {
+    const NodeId id = Member();
+    Add({.verb = Verb::kKill, .node = id});
+    Tick(OneOf({1, 2500}));
+    Add({.verb = Verb::kPropose, .option = kPutMany},
+        {{kNodeParameter, MemberOrLeader()},
+         {parameter::kRepeats, OneOf({50, 300})}});
+    Tick(OneOf({30, 500}));
+    Add({.verb = Verb::kRestart, .node = id});
+    Pause();
+  }
+
   void Request() {
     if (random_.Below(3) == 0) {
       return Add({.verb = Verb::kRead},
                  {{kNodeParameter, MemberOrLeader()},
                   {parameter::kRepeats, OneOf({0, 0, 10})},
-                  {parameter::kKey, random_.Below(kConditionalKey + 1)}});
+                  {parameter::kKey, random_.Below(kConditionalKey + 1)},
+                  {parameter::kHeadBytes, HeadBytes()}});
     }
     const uint64_t kind = OneOf({0, 0, 0, 1, 1, 2, 3, 3, 4});
     Add({.verb = Verb::kPropose, .option = kind},
@@ -192,10 +215,13 @@ class ActionDrawer {
   }
 
   void Slowness() {
+    // The last habit lasts as long as the limit, which by default is 30 s.
+    const uint64_t habits =
+        SlowClient::kHabits - (settings_.linger_ms == 0 ? 1 : 0);
     if (random_.Below(2) == 0)
       return Add(Fault::kSlowClient,
                  {{kNodeParameter, Member()},
-                  {parameter::kHabit, random_.Below(SlowClient::kHabits)}});
+                  {parameter::kHabit, random_.Below(habits)}});
     const NodeId id = Member();
     const uint64_t round_ms = OneOf({300, 2000, 7000});
     const Action slow = WithDigits(
@@ -206,7 +232,25 @@ class ActionDrawer {
     Add(slow, {{parameter::kRoundMs, 1}});
   }
 
+  // The spare may be a learner when its address changes.
+  void Move() {
+    const bool of_spare = setup_.spares != 0 && random_.Below(2) == 0;
+    if (of_spare) {
+      Add({.verb = Verb::kChange,
+           .option = std::to_underlying(Change::kAddLearner)});
+      Tick(OneOf({200, 1000}));
+    }
+    Add({.verb = Verb::kChange, .option = kChangeAddress},
+        {{kNodeParameter, MemberOrLeader()},
+         {parameter::kMember, of_spare ? 0 : Member()}});
+    Pause();
+    Add({.verb = Verb::kRead,
+         .node = MemberOrLeader(),
+         .option = kListMembers});
+  }
+
   void Administer() {
+    if (random_.Below(3) == 0) return Move();
     if (setup_.spares == 0 || random_.Below(2) == 0) {
       Add({.verb = Verb::kTransfer,
            .node = MemberOrLeader(),
@@ -219,6 +263,7 @@ class ActionDrawer {
     Pause();
   }
 
+  const Settings& settings_;
   const Setup& setup_;
   const bool compacts_early_;
   Random& random_;
@@ -229,6 +274,7 @@ class ActionDrawer {
 
 std::vector<Action> DrawActions(const Settings& settings, uint64_t steps,
                                 Random& random) {
+  if (settings.is_soak()) return {ActionOf(Fault::kSoak)};
   ActionDrawer drawer(settings, random);
   return settings.phase == Phase::kFaults
              ? drawer.Faults((steps + 15) / 16)

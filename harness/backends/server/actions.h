@@ -24,6 +24,8 @@ class Interpreter {
   virtual bool Do(const Action& action) = 0;
   // Ends the background requests and waits for its own checks.
   virtual void BeginLiveness() = 0;
+  // Follows the last action, and so may depend on what no fingerprint has.
+  virtual void Finish() {}
 };
 
 // An action stands for 16 of `steps`, and a disturbance for 1,000.

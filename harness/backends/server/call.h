@@ -1,9 +1,12 @@
 // Call: a request of a simulated client, and its reply.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <string_view>
+#include <utility>
 
 #include "raft/types.h"
 
@@ -27,6 +30,8 @@ struct Call {
     kAddVoter,
     kPromote,
     kRemove,
+    kChangeAddress,
+    kListMembers,
   };
 
   Kind kind = Kind::kGet;
@@ -34,8 +39,17 @@ struct Call {
   uint64_t key = 0;
   uint64_t bytes = 0;                 // Of the value, at least.
   raft::NodeId member = raft::kNone;  // Of a transfer or a change.
+  bool second_address = false;        // The member is to have that one.
+  uint64_t head_bytes = 0;            // Of a header that only takes space.
 
   bool has_key() const { return kind <= Kind::kGet; }
+  bool changes_members() const {
+    return kind >= Kind::kAddLearner && kind <= Kind::kChangeAddress;
+  }
+  bool has_address() const {
+    return kind == Kind::kAddLearner || kind == Kind::kAddVoter ||
+           kind == Kind::kChangeAddress;
+  }
   bool writes() const { return kind < Kind::kGet; }
   bool deletes() const {
     return kind == Kind::kDelete || kind == Kind::kDeleteEqual;
@@ -44,6 +58,24 @@ struct Call {
     return kind == Kind::kSwap || kind == Kind::kDeleteEqual;
   }
 };
+
+// Precedes `key 1` or `member 1` in a sentence.
+constexpr std::string_view VerbOf(Call::Kind kind) {
+  constexpr std::array kVerbs = {"put",
+                                 "put in a session",
+                                 "delete",
+                                 "compare and set",
+                                 "compare and delete",
+                                 "get",
+                                 "transfer the leadership to",
+                                 "add as a learner",
+                                 "add",
+                                 "promote",
+                                 "remove",
+                                 "change the address of",
+                                 "list the members of"};
+  return kVerbs[std::to_underlying(kind)];
+}
 
 struct Reply {
   unsigned status = 0;    // As in HTTP. 0: no response.

@@ -2,13 +2,16 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <chrono>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
 
+#include "harness/backends/server/checks/request_limits.h"
 #include "raft/example/kv_server/store/entity_tag.h"
 
 namespace harness::server_sim {
@@ -28,6 +31,7 @@ constexpr size_t kIdleConnectionsMax = 32;
 bool IsDocumented(const Call& call, unsigned status) {
   if (status == 503 || status == 504) return true;
   if (call.kind == CallKind::kGet) return status == 200 || status == 404;
+  if (call.kind == CallKind::kListMembers) return status == 200;
   if (status == 204) return true;
   if (!call.has_key()) return status == 307 || status == 404 || status == 409;
   if (call.kind == CallKind::kDelete) return status == 404;
@@ -38,7 +42,12 @@ raft::http::Request MemberRequest(const Call& call) {
   raft::http::Request request;
   request.method = "POST";
   request.target = fmt::format("/-/members/{}", call.member);
-  if (call.kind == CallKind::kTransfer) {
+  if (call.kind == CallKind::kListMembers) {
+    request.method = "GET";
+    request.target = "/-/members";
+  } else if (call.kind == CallKind::kChangeAddress) {
+    request.target += "/address";
+  } else if (call.kind == CallKind::kTransfer) {
     request.target += "/lead";
   } else if (call.kind == CallKind::kPromote) {
     request.target += "/promote";
@@ -50,8 +59,8 @@ raft::http::Request MemberRequest(const Call& call) {
     request.target = fmt::format("/{}", call.member);
     if (call.kind == CallKind::kRemove) request.method = "DELETE";
   }
-  if (call.kind == CallKind::kAddLearner || call.kind == CallKind::kAddVoter)
-    request.body = std::string_view(PeerUrl(call.member));
+  if (call.has_address())
+    request.body = std::string_view(PeerUrl(call.member, call.second_address));
   return request;
 }
 
@@ -68,7 +77,7 @@ Clients::Clients(Run& run, Servers& servers)
 size_t Clients::Send(const Call& call, OnReply done) {
   const uint64_t number = ++last_number_;
   requested_removal_ |= call.kind == CallKind::kRemove;
-  const bool uses_http = run_.settings.phase != Phase::kLoadOnDisk;
+  const bool uses_http = !run_.settings.is_on_disk();
   const size_t operation =
       uses_http && call.has_key() ? history_.Begin(call) : 0;
   open_[number] = {call, std::move(done), operation};
@@ -86,6 +95,14 @@ void Clients::Drain() {
                       "a call has not ended within {}", SecondsText(kLimit));
 }
 
+void Clients::CloseSpareConnections() {
+  loop_.RunAndWait([this] {
+    for (auto& [member, idle] : idle_) {
+      if (!idle.empty()) idle.erase(idle.begin(), idle.end() - 1);
+    }
+  });
+}
+
 void Clients::CallNode(uint64_t number) {
   const Call call = open_.at(number).call;
   if (!servers_.up(call.at)) return Finish(number, {.text = "it is down"});
@@ -93,6 +110,7 @@ void Clients::CallNode(uint64_t number) {
   // The node also answers when the run has ended, and the clock has stopped.
   const raft::Done done = [this, number,
                            &clock = run_.clock](raft::Answer&& answer) {
+    const HeapOwner harness;
     constexpr std::array kStatusByOutcome = {204U, 503U, 504U};
     const Reply reply = {kStatusByOutcome[std::to_underlying(answer.outcome)],
                          answer.place.index, std::move(answer.detail)};
@@ -120,6 +138,8 @@ raft::http::Request Clients::RequestOf(const Open& open) const {
   if (!call.has_key()) return MemberRequest(call);
   raft::http::Request request;
   request.target = fmt::format("/-/kv/{}", call.key);
+  if (call.head_bytes != 0)
+    request.headers.Add("Padding", std::string(call.head_bytes, 'p'));
   if (call.kind == CallKind::kGet) {
     // All clocks are exact, so a lease read is linearizable.
     if (run_.settings.leases != 0 && open.operation % 4 != 0)
@@ -146,15 +166,16 @@ void Clients::SendRequest(uint64_t number) {
   const NodeId at = open.call.at;
   open.incarnation = servers_.incarnation(at);
   if (auto& idle = idle_[{at, open.incarnation}]; !idle.empty()) {
-    open.client = std::move(idle.back());
+    open.http = std::move(idle.back());
     idle.pop_back();
   } else {
-    open.client = std::make_unique<raft::http::Client>(
+    open.http.number = number;
+    open.http.client = std::make_unique<raft::http::Client>(
         loop_, raft::http::Address{false, Tcp::HostOf(at), kClientPort},
         raft::http::ClientOptions{.answer_bytes_max = SIZE_MAX});
   }
-  open.client->Call(RequestOf(open), {}, PatienceFor(open.call),
-                    std::bind_front(&Clients::OnResponse, this, number));
+  open.http.client->Call(RequestOf(open), {}, PatienceFor(open.call),
+                         std::bind_front(&Clients::OnResponse, this, number));
 }
 
 void Clients::OnResponse(uint64_t number,
@@ -172,6 +193,9 @@ void Clients::OnResponse(uint64_t number,
   }
   const auto check = [&] {
     CheckReply(open, reply);
+    if (open.call.kind == CallKind::kListMembers && reply.status == 200)
+      servers_.memberships().CheckList(open.call.at, reply.index,
+                                       response->body);
     if (open.operation == 0) return;
     history_.OnEnded(open.operation, open.call.at, reply.status);
     if (reply.served())
@@ -180,7 +204,14 @@ void Clients::OnResponse(uint64_t number,
   if (run_.events.During(check) != nullptr && open.operation != 0)
     history_.Blame(open.operation);
   auto& idle = idle_[{open.call.at, open.incarnation}];
-  if (idle.size() < kIdleConnectionsMax) idle.push_back(std::move(open.client));
+  // A soak test prefers the oldest connection, so that a leak in it adds up.
+  if (run_.settings.is_soak()) {
+    idle.insert(std::ranges::lower_bound(idle, open.http.number, std::greater(),
+                                         &HttpClient::number),
+                std::move(open.http));
+  } else if (idle.size() < kIdleConnectionsMax) {
+    idle.push_back(std::move(open.http));
+  }
   if (open.operation == 0 || reply.served()) return Finish(number, reply);
 
   if (reply.status != 0 && reply.status != 504) {
@@ -207,14 +238,8 @@ void Clients::CheckReply(const Open& open, const Reply& reply) {
   }
   if (reply.text.ends_with("overloaded"))
     run_.events.Reach(Milestone::kClientTurnedAway);
-  const uint64_t limit = run_.settings.value_bytes_max;
-  if (limit != 0 && call.bytes > limit) {
-    if (reply.status == 413 || reply.status == 503) return;
-    run_.events.Violate(
-        node_sim::kResourcesAreBounded, "body",
-        "member {} answered a body of {} bytes with status {}; the limit is {}",
-        call.at, call.bytes, reply.status, limit);
-  } else if (call.writes() && reply.status == 204 && reply.index == 0) {
+  if (IsPastALimit(run_, call, reply.status)) return;
+  if (call.writes() && reply.status == 204 && reply.index == 0) {
     run_.events.Violate(
         kResponsesAreValid, "index",
         "member {} acknowledged request {} without its Raft-Index", call.at,
@@ -230,6 +255,8 @@ void Clients::CheckReply(const Open& open, const Reply& reply) {
 
 void Clients::Finish(uint64_t number, const Reply& reply) {
   const Open open = std::move(open_.extract(number).mapped());
+  if (open.call.changes_members() && reply.status == 204)
+    servers_.memberships().CheckAcknowledged(open.call, reply.index);
   if (open.call.has_key() && reply.served()) {
     run_.events.Reach(open.call.writes() ? Milestone::kWriteAcknowledged
                                          : Milestone::kReadAnswered);

@@ -24,19 +24,26 @@ class Clients {
   // Waits for the replies to all calls so far. Each call has a time limit.
   void Drain();
 
+  // Closes all idle connections but the oldest one to each member.
+  void CloseSpareConnections();
+
   // True once the removal of a member was requested.
   bool requested_removal() const { return requested_removal_; }
   HttpHistory& history() { return history_; }
   raft::http::Loop& loop() { return loop_; }
 
  private:
+  struct HttpClient {
+    uint64_t number = 0;  // Of its first call.
+    std::unique_ptr<raft::http::Client> client = nullptr;
+  };
   struct Open {
     Call call;
     OnReply done;
     size_t operation = 0;
     bool repeated = false;
     uint64_t incarnation = 0;  // Of the member.
-    std::unique_ptr<raft::http::Client> client = nullptr;
+    HttpClient http = {};
   };
 
   void CallNode(uint64_t number);
@@ -55,10 +62,8 @@ class Clients {
   uint64_t last_number_ = 0;
   bool requested_removal_ = false;
   std::map<uint64_t, Open> open_;
-  // By member and incarnation.
-  std::map<std::pair<NodeId, uint64_t>,
-           std::vector<std::unique_ptr<raft::http::Client>>>
-      idle_;
+  // By member and incarnation. The last one is used next.
+  std::map<std::pair<NodeId, uint64_t>, std::vector<HttpClient>> idle_;
 };
 
 }  // namespace harness::server_sim

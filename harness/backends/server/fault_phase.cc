@@ -147,20 +147,41 @@ class FaultPhase final : public Interpreter {
         if (action.peer == raft::kNone) return false;
         Send({.kind = Call::Kind::kTransfer, .at = id, .member = action.peer});
         return true;
-      case Verb::kChange: {
-        constexpr std::array kKinds = {
-            Call::Kind::kAddVoter, Call::Kind::kRemove, Call::Kind::kAddLearner,
-            Call::Kind::kPromote};
-        if (setup_.spares == 0 || action.option >= kKinds.size()) return false;
-        servers_.Start(setup_.total());
-        Send({.kind = kKinds[action.option],
-              .at = id,
-              .member = setup_.total()});
-        return true;
-      }
+      case Verb::kChange:
+        return Change(id, action);
       default:
         return false;
     }
+  }
+
+  // A request to add the spare has the address that it already has, if any.
+  bool Change(NodeId id, const Action& action) {
+    constexpr std::array kKinds = {
+        Call::Kind::kAddVoter, Call::Kind::kRemove, Call::Kind::kAddLearner,
+        Call::Kind::kPromote, Call::Kind::kChangeAddress};
+    static_assert(kKinds[kChangeAddress] == Call::Kind::kChangeAddress);
+    const bool moves = action.option == kChangeAddress;
+    if ((setup_.spares == 0 && !moves) || action.option >= kKinds.size())
+      return false;
+    const NodeId member = moves && parameter::kMember(action) != 0
+                              ? parameter::kMember(action)
+                              : setup_.total();
+    const bool has_second = servers_.memberships().AddressOf(member) ==
+                            PeerUrl(member, /*second=*/true);
+    if (!moves) servers_.Start(member);
+    Send({.kind = kKinds[action.option],
+          .at = id,
+          .member = member,
+          .second_address = has_second != moves});
+    return true;
+  }
+
+  void PutMany(NodeId id, uint64_t count) {
+    for (uint64_t i = 1; i <= count; ++i)
+      clients_.Send(
+          {.kind = Call::Kind::kPut, .at = id, .key = kConditionalKey + i});
+    run_.Note(Timeline::Kind::kAction, id,
+              "Clients put {} short values at member {}.", count, id);
   }
 
   bool Request(NodeId id, const Action& action) {
@@ -169,11 +190,17 @@ class FaultPhase final : public Interpreter {
     const uint64_t repeats = parameter::kRepeats(action);
     const uint64_t bytes = parameter::kValueBytes(action);
     Call call = {.at = id, .key = parameter::kKey(action)};
-    if (action.option > std::to_underlying(Call::Kind::kDeleteEqual) ||
-        call.key > kConditionalKey || repeats > kRepeatsMax ||
-        bytes > kBytesMax / (repeats + 1))
+    if (action.option > kPutMany || call.key > kConditionalKey ||
+        repeats > kRepeatsMax || bytes > kBytesMax / (repeats + 1))
       return false;
-    if (action.verb == Verb::kPropose) {
+    if (action.verb == Verb::kRead) {
+      call.head_bytes = parameter::kHeadBytes(action);
+      if (action.option == kListMembers)
+        call = {.kind = Call::Kind::kListMembers, .at = id, .member = id};
+    } else if (action.option == kPutMany) {
+      PutMany(id, repeats + 1);
+      return true;
+    } else {
       call.kind = static_cast<Call::Kind>(action.option);
       if (call.kind >= Call::Kind::kDelete) call.key = kConditionalKey;
       if (!call.deletes()) call.bytes = bytes;
@@ -184,17 +211,6 @@ class FaultPhase final : public Interpreter {
 
   // Only the first copy's reply is noted.
   void Send(const Call& call, uint64_t repeats = 0) {
-    constexpr std::array kVerbs = {"put",
-                                   "put in a session",
-                                   "delete",
-                                   "compare and set",
-                                   "compare and delete",
-                                   "get",
-                                   "transfer the leadership to",
-                                   "add as a learner",
-                                   "add",
-                                   "promote",
-                                   "remove"};
     const size_t number = clients_.Send(
         call,
         [&run = run_, at = call.at, action = run_.action](const Reply& reply) {
@@ -208,8 +224,7 @@ class FaultPhase final : public Interpreter {
     run_.Note(Timeline::Kind::kAction, call.at,
               "Request{} at member {}: {} {} {}{}{}.",
               number == 0 ? "" : fmt::format(" {}", number), call.at,
-              kVerbs[std::to_underlying(call.kind)],
-              call.has_key() ? "key" : "member",
+              VerbOf(call.kind), call.has_key() ? "key" : "member",
               call.has_key() ? call.key : call.member,
               call.bytes == 0 ? "" : fmt::format(", {} bytes", call.bytes),
               repeats == 0 ? "" : fmt::format(", {} times", repeats + 1));
@@ -232,7 +247,10 @@ class FaultPhase final : public Interpreter {
       servers_.threads(id).SetLatency(kWorkers[worker], latency);
     } else if (fault == Fault::kSlowClient && habit < SlowClient::kHabits) {
       slow_clients_.push_back(std::make_shared<SlowClient>(
-          run_, static_cast<SlowClient::Habit>(habit)));
+          run_, static_cast<SlowClient::Habit>(habit),
+          [&servers = servers_, id, first = servers_.incarnation(id)] {
+            return servers.incarnation(id) == first;
+          }));
       slow_clients_.back()->Connect(clients_.loop(), id);
     } else {
       return fault == Fault::kStop && servers_.End(id, Ending::kStop);

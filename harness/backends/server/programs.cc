@@ -1,6 +1,7 @@
 #include "harness/backends/server/programs.h"
 
 #include <algorithm>
+#include <chrono>
 #include <string_view>
 #include <utility>
 
@@ -16,9 +17,22 @@ constexpr uint64_t kSegmentBytes = 256 << 10;
 // A state on disk stands for one that is this many times larger.
 constexpr uint64_t kScale = 500;
 
+// In a soak test, everything that is kept is full after few requests.
+constexpr uint64_t kSoakSegmentBytes = 16 << 10;
+constexpr uint64_t kSoakKeptBytes = 4000;
+constexpr size_t kSoakKeptItems = 32;
+
 template <typename Limit>
 void Override(Limit& limit, uint64_t value) {
   if (value != 0) limit = value;
+}
+
+void Adapt(const Environment& in, raft::NodeOptions& options) {
+  options.watcher = &in.memberships;
+  Override(options.log_kept, in.settings.log_kept);
+  if (!in.settings.is_soak()) return;
+  options.log_kept_bytes_max = kSoakKeptBytes;
+  options.calls_max = 2 * kSoakKeptItems;
 }
 
 raft::Result<std::unique_ptr<raft::DiskLog>> OpenSimulatedLog(
@@ -31,6 +45,12 @@ raft::Result<std::unique_ptr<raft::DiskLog>> OpenSimulatedLog(
   options.cache_bytes = in.settings.phase == Phase::kLoadOnDisk
                             ? options.cache_bytes / kScale
                             : 16 << 20;
+  if (in.settings.is_soak()) {
+    options.log.segment_bytes = kSoakSegmentBytes;
+    options.reserve_bytes = kSoakSegmentBytes;
+    options.cache_bytes = in.settings.cache_bytes;
+    options.page_bytes = in.settings.cache_bytes;
+  }
   options.snapshot_chunk_bytes = kv::Flags().snapshot_chunk_bytes;
   Override(options.snapshot_chunk_bytes, in.settings.chunk_bytes);
   return raft::DiskLog::Open(
@@ -69,12 +89,22 @@ class KvProgram final : public Program {
     options.peer_listener.limits.connections_max = kv::kPeerConnectionsMax;
     options.service.memory_bytes = [] { return uint64_t{0}; };
 
-    Override(options.node.log_kept, settings.log_kept);
+    Adapt(in_, options.node);
+    if (settings.is_soak())
+      options.machine.clients_kept = options.machine.changes_kept =
+          kSoakKeptItems;
+    Override(options.peers.outbox.bytes_max, settings.outbox_bytes);
+    Override(options.peers.frame_bytes_max, settings.frame_bytes);
+    Override(options.peers.snapshot_bytes_max, settings.snapshot_post_bytes);
     Override(options.peers.outbox.messages_max, settings.outbox_messages);
     Override(options.service.value_bytes_max, settings.value_bytes_max);
     Override(clients.connections_max, settings.client_connections);
     Override(clients.bytes_max,
              settings.client_connections * clients.head_bytes_max);
+    Override(clients.head_bytes_max, settings.head_bytes);
+    Override(options.peer_listener.limits.head_bytes_max, settings.head_bytes);
+    if (settings.linger_ms != 0)
+      clients.linger = std::chrono::milliseconds(settings.linger_ms);
     options.wrap_transport =
         [this](raft::http::HttpTransport& inner) -> raft::PeerTransport& {
       transport_ = &inner;
@@ -168,6 +198,9 @@ class PlainNode final : public Program {
     options.log_kept_bytes /= kScale;
     options.snapshot_log_bytes_min /= kScale;
     Override(options.snapshot_every, in_.settings.snapshot_every);
+    if (in_.settings.is_soak())
+      options.command_bytes_max = in_.settings.value_bytes_max;
+    Adapt(in_, options);
 
     auto log = OpenSimulatedLog(in_, options);
     if (!log) return std::unexpected(log.error());
@@ -214,7 +247,7 @@ class PlainNode final : public Program {
 }  // namespace
 
 std::unique_ptr<Program> NewProgram(const Environment& environment) {
-  if (environment.settings.phase == Phase::kLoadOnDisk)
+  if (environment.settings.is_on_disk())
     return std::make_unique<PlainNode>(environment);
   return std::make_unique<KvProgram>(environment);
 }

@@ -31,6 +31,7 @@ struct Environment {
   Process& process;
   Storage& storage;
   MessageChecks& messages;
+  raft::Watcher& memberships;
   raft::Logger& logger;
 };
 
@@ -49,8 +50,7 @@ class Program {
   virtual raft::Node* direct_node() { return nullptr; }
 };
 
-// Returns kv_server, or for Phase::kLoadOnDisk a plain node with a state on
-// disk.
+// Returns kv_server, or a plain node with a state on disk.
 std::unique_ptr<Program> NewProgram(const Environment& environment);
 
 }  // namespace harness::server_sim

@@ -4,8 +4,8 @@
 
 namespace harness::server_sim {
 
-std::string PeerUrl(NodeId id) {
-  return fmt::format("http://{}:{}", Tcp::HostOf(id), kPeerPort);
+std::string PeerUrl(NodeId id, bool second) {
+  return fmt::format("http://{}:{}", Tcp::HostOf(id, second), kPeerPort);
 }
 
 std::string SecondsText(Micros time) {
@@ -18,7 +18,12 @@ Run::Run(const Settings& chosen)
       tcp(clock, {.machines = chosen.setup.total() + 1,
                   .buffer_bytes = chosen.buffer_bytes,
                   .fragments = chosen.fragments != 0,
-                  .seed = chosen.setup.jitter_seed}) {
+                  .seed = chosen.setup.jitter_seed,
+                  .retransmits = chosen.retransmits != 0}) {
+  tcp.on_late_resume = [this] {
+    if (settings.phase == Phase::kFaults)
+      events.Reach(Milestone::kRetransmissionDelayed);
+  };
   const uint64_t total = settings.setup.total();
   timeline.samples.resize(total);
   for (NodeId from = 1; from <= total; ++from) {

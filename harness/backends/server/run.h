@@ -12,8 +12,10 @@
 
 #include "harness/action/timeline.h"
 #include "harness/backends/node/events.h"
+#include "harness/backends/server/os/heap_ledger.h"
 #include "harness/backends/server/os/tcp.h"
 #include "harness/backends/server/settings.h"
+#include "harness/world/heap_owner.h"
 
 namespace harness::server_sim {
 
@@ -26,6 +28,8 @@ inline constexpr std::string_view kLossesAreReported = "losses_are_reported";
 inline constexpr std::string_view kConnectionsAreManaged =
     "connections_are_managed";
 inline constexpr std::string_view kResponsesAreValid = "responses_are_valid";
+inline constexpr std::string_view kMembersMatchRequests =
+    "members_match_requests";
 inline constexpr std::string_view kProgressUnderLoad = "progress_under_load";
 inline constexpr std::string_view kStalledLeadersYield =
     "stalled_leaders_yield";
@@ -41,7 +45,8 @@ inline constexpr uint16_t kClientPort = 2379;
 inline constexpr Micros kSilenceLimit = 5 * kSecond;
 inline constexpr Micros kSnapshotAnswerLimit = 60 * kSecond;
 
-std::string PeerUrl(NodeId id);
+// At the first or the second address of the machine.
+std::string PeerUrl(NodeId id, bool second = false);
 // As in `1.250 s`.
 std::string SecondsText(Micros time);
 
@@ -63,6 +68,7 @@ struct Run {
   void Note(Timeline::Kind kind, NodeId id, fmt::format_string<Args...> format,
             Args&&... args) {
     if (!events.takes_notes()) return;
+    const HeapOwner harness;
     timeline.events.push_back(
         {now() / kMillisecond, action, kind, id,
          fmt::format(format, std::forward<Args>(args)...)});
@@ -76,6 +82,7 @@ struct Run {
   EventQueue clock;
   Tcp tcp;
   uint64_t action = 0;  // The number of the one that runs.
+  HeapLedger heap;      // It counts only in a soak test.
   Timeline timeline;
   std::vector<Measurement> measurements;
 };

@@ -39,11 +39,12 @@ class ServerHost final : public VirtualTimeHost {
   std::optional<invariants::Violation> Finish(World& world) override {
     if (IsOver(world)) return violation_;
     Enter(world);
-    if (!simulation_->CheckHistory()) ++world.record.undecided;
+    if (!simulation_->Finish()) ++world.record.undecided;
     return violation_ = run().events.violation();
   }
 
   invariants::Mechanisms mechanisms(const World& /*world*/) const override {
+    if (run().settings.is_soak()) return invariants::has::kSoak;
     return run().settings.phase == Phase::kFaults
                ? invariants::has::kConnectionFaults
                : invariants::has::kSteadyLoad;

@@ -16,6 +16,7 @@ namespace harness::server_sim {
 
 // As in kv_server's main function.
 constexpr Micros kLookInterval = 100 * kMillisecond;
+constexpr std::string_view kMainThread = "main";
 
 struct Servers::Running final : raft::Logger {
   Running(Run& shared, NodeId member, uint64_t seed)
@@ -68,6 +69,23 @@ raft::Glance Servers::GlanceOf(NodeId id) const {
                 : raft::Glance();
 }
 
+Timeline::Sample Servers::ResourcesOf(NodeId id) {
+  Machine& machine = machines_[id - 1];
+  node_sim::NodeDisk& disk = machine.storage.disk;
+  // The disk records these two on behalf of the member.
+  (void)disk.TakeGoals();
+  (void)disk.TakeRemoved();
+  return {.time_ms = run_.now() / kMillisecond,
+          .up = true,
+          .heap_bytes = run_.heap.bytes(id),
+          .heap_blocks = run_.heap.blocks(id),
+          .connections = machine.running->process.OpenSockets(),
+          .timers = machine.running->process.Timers(),
+          .files = disk.open_files().size() +
+                   disk.List(node_sim::kLogDirectory).size() +
+                   disk.List(node_sim::kSnapshotDirectory).size()};
+}
+
 NodeId Servers::Leader() const {
   std::pair<raft::Term, NodeId> best = {0, raft::kNone};
   for (NodeId id = 1; id <= machines_.size(); ++id) {
@@ -88,12 +106,16 @@ bool Servers::Start(NodeId id) {
   machine.running = std::make_unique<Running>(
       run_, id, run_.Stream(PeerUrl(id), machine.incarnation).Next());
   Running& running = *machine.running;
-  running.program = NewProgram({run_.settings, id, running.process,
-                                machine.storage, messages_, running});
   raft::Result<void> started;
-  raft::CatchInto(
-      [&](const raft::Error& error) { started = std::unexpected(error); },
-      [&] { started = running.program->Start(); });
+  {
+    const HeapOwner owner(id, kMainThread);
+    running.program =
+        NewProgram({run_.settings, id, running.process, machine.storage,
+                    messages_, memberships_, running});
+    raft::CatchInto(
+        [&](const raft::Error& error) { started = std::unexpected(error); },
+        [&] { started = running.program->Start(); });
+  }
   ResetLatencies(id);
   if (started) return true;
   run_.events.Panic(id,
@@ -204,17 +226,24 @@ void Servers::LookAt(NodeId id) {
                         id, peer.id, SecondsText(silence));
   }
   bool removed = false;
-  std::optional<std::string> failure = program(id).Look(removed);
-  // Only a spare is ever removed.
-  if (removed && id <= run_.settings.setup.nodes)
-    failure = "it takes itself for removed";
+  const std::optional<std::string> failure = [&] {
+    const HeapOwner owner(id, kMainThread);
+    return program(id).Look(removed);
+  }();
   if (failure)
     run_.events.Panic(id, "stopped without a disk fault: " + *failure);
   if (!removed) return;
+  const std::string_view because = GlanceOf(id).removed
+                                       ? "a peer has reported that"
+                                       : "its state machine has reported that";
   run_.Note(Timeline::Kind::kObservation, id,
-            "Member {} takes itself for removed, because {}.", id,
-            GlanceOf(id).removed ? "a peer has reported that"
-                                 : "its state machine has reported that");
+            "Member {} takes itself for removed, because {}.", id, because);
+  if (!memberships_.WasRemoved(id)) {
+    run_.events.Violate(kMembersMatchRequests, "not_removed",
+                        "member {} takes itself for removed, because {}, but "
+                        "no removal of it is committed",
+                        id, because);
+  }
   End(id, Ending::kStop);
 }
 

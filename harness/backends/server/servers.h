@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/backends/server/checks/connection_watch.h"
+#include "harness/backends/server/checks/memberships.h"
 #include "harness/backends/server/checks/message_checks.h"
 #include "harness/backends/server/programs.h"
 #include "harness/backends/server/run.h"
@@ -45,6 +46,10 @@ class Servers {
   Program& program(NodeId id);
   Threads& threads(NodeId id);
 
+  // What a soak test compares. REQUIRES: up(id).
+  Timeline::Sample ResourcesOf(NodeId id);
+
+  Memberships& memberships() { return memberships_; }
   MessageChecks& messages() { return messages_; }
   ConnectionWatch& connections() { return connections_; }
 
@@ -61,6 +66,7 @@ class Servers {
   void NoteChanges(NodeId id);
 
   Run& run_;
+  Memberships memberships_{run_};
   MessageChecks messages_{run_};
   ConnectionWatch connections_{run_};
   std::vector<Machine> machines_;

@@ -17,7 +17,7 @@ inline constexpr Micros kElectionTimeout = kSecond;
 // 40 longest election timeouts.
 inline constexpr Micros kElectionBound = 80 * kElectionTimeout;
 
-enum class Phase : uint8_t { kFaults, kLoad, kLoadOnDisk };
+enum class Phase : uint8_t { kFaults, kLoad, kLoadOnDisk, kSoak, kSoakOnDisk };
 
 struct Settings {
   Setup setup;
@@ -40,6 +40,12 @@ struct Settings {
   uint64_t client_connections = 0;
   uint64_t value_bytes_max = 0;
   uint64_t quota_bytes = 0;
+  uint64_t outbox_bytes = 0;
+  uint64_t frame_bytes = 0;
+  uint64_t snapshot_post_bytes = 0;
+  uint64_t head_bytes = 0;
+  uint64_t linger_ms = 0;
+  uint64_t retransmits = 0;
 
   // Drawn for the load phases.
   uint64_t write_percent = 0;  // Of the link's rate.
@@ -48,13 +54,35 @@ struct Settings {
   uint64_t state_kb = 0;
   uint64_t streamed = 0;  // The state on disk restores in pieces.
 
+  // Drawn for the soak phases.
+  uint64_t value_bytes = 0;
+  uint64_t cache_bytes = 0;
+  uint64_t reconnections = 0;
+  uint64_t elections = 0;
+  uint64_t refusals = 0;
+  uint64_t catch_ups = 0;
+
+  bool is_load() const {
+    return phase == Phase::kLoad || phase == Phase::kLoadOnDisk;
+  }
+  bool is_soak() const { return phase >= Phase::kSoak; }
+  // Members are plain nodes with a state on disk, instead of kv_server.
+  bool is_on_disk() const {
+    return phase == Phase::kLoadOnDisk || phase == Phase::kSoakOnDisk;
+  }
+  // The most bytes of the head of a client's request.
+  uint64_t head_bytes_max() const {
+    return head_bytes != 0 ? head_bytes : 16 << 10;
+  }
+
   // B and W of the manual, in bytes per second.
   uint64_t link_rate() const { return 1000 * link_kb_per_s; }
   uint64_t write_rate() const { return link_rate() * write_percent / 100; }
 };
 
 std::vector<Option> ServerOptions();
-// A missing option has its first value.
+// A missing option has its first value. In a soak test, small limits replace
+// the shipped ones.
 Settings SettingsOf(const Cluster& cluster);
 // Draws the phase, unless `pinned` has it, and then the options of that phase.
 void DrawOptions(std::span<const std::string> pinned, Random& random,

@@ -11,6 +11,7 @@
 
 #include "harness/backends/server/fault_phase.h"
 #include "harness/backends/server/load_phase.h"
+#include "harness/backends/server/soak_phase.h"
 
 namespace harness::server_sim {
 
@@ -32,22 +33,37 @@ void Simulation::StartMembers() {
     servers_.Start(id);
     run_.Wait(random.Below(100 * kMillisecond));
   }
-  phase_ = run_.settings.phase == Phase::kFaults
-               ? NewFaultPhase(run_, servers_, clients_)
-               : NewLoadPhase(run_, servers_, clients_);
+  const auto make = run_.settings.is_load()   ? NewLoadPhase
+                    : run_.settings.is_soak() ? NewSoakPhase
+                                              : NewFaultPhase;
+  phase_ = make(run_, servers_, clients_);
 }
 
-bool Simulation::Do(const Action& action) {
+void Simulation::Guarded(const std::function<void()>& work) {
+  std::optional<HeapLedger::Counting> counting;
+  if (run_.settings.is_soak()) counting.emplace(run_.heap);
   try {
-    if (phase_ == nullptr) StartMembers();
-    ++run_.action;
-    if (run_.events.violated()) return true;
-    if (action.verb != Verb::kSettle) return phase_->Do(action);
-    CheckLiveness();
+    work();
   } catch (const std::exception& thrown) {
     run_.events.Panic(raft::kNone, thrown.what());
   }
-  return true;
+}
+
+bool Simulation::Do(const Action& action) {
+  bool took_effect = true;
+  Guarded([&] {
+    if (phase_ == nullptr) StartMembers();
+    ++run_.action;
+    if (run_.events.violated()) return;
+    if (action.verb == Verb::kSettle) return CheckLiveness();
+    took_effect = phase_->Do(action);
+  });
+  return took_effect;
+}
+
+bool Simulation::Finish() {
+  if (phase_ != nullptr) Guarded([this] { phase_->Finish(); });
+  return run_.events.violated() || clients_.history().Check();
 }
 
 // Repeats the call until it is served.

@@ -1,6 +1,7 @@
 // Simulation: the servers and clients of one run, and its liveness phase.
 #pragma once
 
+#include <functional>
 #include <memory>
 
 #include "harness/backends/server/actions.h"
@@ -16,13 +17,15 @@ class Simulation {
 
   // The first action starts the members. Returns false for a no-op.
   bool Do(const Action& action);
-  // Returns false if the check was undecided.
-  bool CheckHistory() { return clients_.history().Check(); }
+  // Runs the checks at the end. Returns false if that of the history was
+  // undecided.
+  bool Finish();
 
   Run& run() { return run_; }
   const Servers& servers() const { return servers_; }
 
  private:
+  void Guarded(const std::function<void()>& work);
   void StartMembers();
   void CheckLiveness();
   bool IsServedBy(Micros deadline, const Call& call);

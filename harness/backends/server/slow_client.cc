@@ -18,7 +18,8 @@ void SlowClient::Connect(raft::http::Loop& loop, NodeId member) {
       "sends a byte of a request every second",
       "sends requests and reads no response",
       "sends several requests at once",
-      "closes within the body of a request"};
+      "closes within the body of a request",
+      "keeps sending a body that is too long"};
   run_.Note(Timeline::Kind::kFault, member, "A client of member {} {}.", member,
             kTexts[std::to_underlying(habit_)]);
   raft::http::Connect(loop, {false, Tcp::HostOf(member), kClientPort}, nullptr,
@@ -31,7 +32,9 @@ void SlowClient::Connect(raft::http::Loop& loop, NodeId member) {
                             std::static_pointer_cast<SimSocket>(*socket);
                         self->connected_at_ = self->run_.now();
                         self->Write(self->FirstBytes());
-                        if (self->habit_ == Habit::kPipelines) self->Read();
+                        if (self->habit_ == Habit::kPipelines ||
+                            self->habit_ == Habit::kIgnoresRefusal)
+                          self->Read();
                         self->alarm_.Set(self->run_.now() + kSecond);
                       });
 }
@@ -41,6 +44,8 @@ std::string SlowClient::FirstBytes() const {
   if (habit_ == Habit::kStopsInBody || habit_ == Habit::kClosesInBody)
     return "PUT /-/kv/0 HTTP/1.1\r\nContent-Length: 30000\r\n\r\n" +
            std::string(20'000, 'x');
+  if (habit_ == Habit::kIgnoresRefusal)
+    return "PUT /-/kv/0 HTTP/1.1\r\nContent-Length: 100000000\r\n\r\nx";
   if (habit_ < Habit::kReadsNothing) return "GET /-/kv/0 HTTP/1.1\r\nX: ";
   std::string requests;
   for (uint64_t key = 0; key < kPipelinedRequests; ++key)
@@ -83,9 +88,37 @@ void SlowClient::CountResponses() {
   socket_->Close();
 }
 
+// A server with too many connections may close this one early.
+void SlowClient::CheckLinger() {
+  const uint64_t ms = run_.settings.linger_ms;
+  const Micros limit = ms == 0 ? 30 * kSecond : ms * kMillisecond;
+  const Endpoint& own = socket_->endpoint();
+  const Endpoint& server = *own.far;
+  const Micros waited = run_.now() - connected_at_;
+  const bool is_intact = is_same_process_() && !own.failed && !server.failed;
+  if (server.held && is_intact && waited <= limit + kSecond) {
+    Write("x");
+    return alarm_.Set(run_.now() + kSecond);
+  }
+  const bool is_early = waited < limit && run_.settings.client_connections == 0;
+  if (is_intact && responses_.starts_with("HTTP/1.1 413")) {
+    if (server.held || is_early) {
+      run_.events.Violate(kConnectionsAreManaged, "linger",
+                          "member {} has {} a refused request after {}; it is "
+                          "to discard the rest for {}",
+                          server.machine, server.held ? "not closed" : "closed",
+                          SecondsText(waited), SecondsText(limit));
+    } else if (waited >= limit) {
+      run_.events.Reach(Milestone::kLingerEnded);
+    }
+  }
+  socket_->Close();
+}
+
 // A head may take 10 s. A body may pause for 5 s, and as long after a 503.
 void SlowClient::Look() {
   if (habit_ == Habit::kPipelines) return CountResponses();
+  if (habit_ == Habit::kIgnoresRefusal) return CheckLinger();
   if (habit_ == Habit::kClosesInBody) return socket_->Close();
   constexpr Micros kLimit = 10 * kSecond;
   const Endpoint& server = *socket_->endpoint().far;

@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "harness/backends/server/os/sim_socket.h"
 #include "harness/backends/server/run.h"
@@ -23,11 +25,16 @@ class SlowClient : public std::enable_shared_from_this<SlowClient> {
     kTrickles,
     kReadsNothing,
     kPipelines,
-    kClosesInBody
+    kClosesInBody,
+    kIgnoresRefusal
   };
-  static constexpr uint64_t kHabits = 6;
+  static constexpr uint64_t kHabits = 7;
 
-  SlowClient(Run& run, Habit habit) : run_(run), habit_(habit) {}
+  // `is_same_process` is true until the server's process ends.
+  SlowClient(Run& run, Habit habit, std::function<bool()> is_same_process)
+      : run_(run),
+        habit_(habit),
+        is_same_process_(std::move(is_same_process)) {}
 
   void Connect(raft::http::Loop& loop, NodeId member);
   bool done() const { return alarm_.due() == kNever; }
@@ -37,10 +44,12 @@ class SlowClient : public std::enable_shared_from_this<SlowClient> {
   void Write(std::string bytes);
   void Read();
   void CountResponses();
+  void CheckLinger();
   void Look();
 
   Run& run_;
   const Habit habit_;
+  const std::function<bool()> is_same_process_;
   std::shared_ptr<SimSocket> socket_;
   Micros connected_at_ = 0;
   std::string responses_;

@@ -25,6 +25,22 @@ uint64_t HashOfHead(NodeId to, const raft::Message& message) {
   return hash.Get();
 }
 
+// A copy would keep the member's payloads alive, also after their loss.
+raft::Message WithOwnPayloads(raft::Message message) {
+  message.context = raft::Payload(message.context.view());
+  raft::EntryList entries;
+  for (raft::Entry entry : message.entries) {
+    entry.data = raft::Payload(entry.data.view());
+    entries.push_back(std::move(entry));
+  }
+  message.entries = std::move(entries);
+  if (message.snapshot == nullptr) return message;
+  raft::Snapshot snapshot = *message.snapshot;
+  snapshot.data = raft::Payload(snapshot.data.view());
+  message.snapshot = std::make_shared<const raft::Snapshot>(snapshot);
+  return message;
+}
+
 }  // namespace
 
 class MessageChecks::Tap final : public raft::PeerTransport, raft::Receiver {
@@ -78,7 +94,7 @@ class MessageChecks::Tap final : public raft::PeerTransport, raft::Receiver {
     return taken;
   }
   void Unreachable(NodeId id) override {
-    checks_.channels_[{id_, id}].reported = checks_.sent_;
+    checks_.OnUnreachable(id_, id);
     node_->Unreachable(id);
   }
   void SnapshotEnded(NodeId id, bool arrived) override {
@@ -105,9 +121,18 @@ MessageChecks::Lane MessageChecks::LaneOf(const raft::Message& message) {
 }
 
 void MessageChecks::OnSend(NodeId from, const raft::Message& message) {
+  const HeapOwner harness;
   Channel& channel = channels_[{from, message.to}];
-  undelivered_.emplace(HashOfHead(message.to, message),
-                       Sent{message, from, &channel, ++sent_, run_.now()});
+  undelivered_.emplace(
+      HashOfHead(message.to, message),
+      Sent{run_.settings.is_soak() ? WithOwnPayloads(message) : message, from,
+           &channel, ++sent_, run_.now()});
+  CheckSize(from, message);
+  if (LimitsOutbox()) {
+    Backlog& backlog = channel.backlogs[LaneOf(message)];
+    ++backlog.messages;
+    backlog.bytes += raft::wire::EncodedSize(message);
+  }
   if (!channel.is_member) channel.reported = sent_;
   if (message.type != MessageType::kPreVote &&
       message.type != MessageType::kPreVoteResp) {
@@ -126,10 +151,48 @@ void MessageChecks::OnSend(NodeId from, const raft::Message& message) {
             message.to, chunk ? chunk->id.end.index : message.snapshot->index);
 }
 
+// A Node builds no message that its transport cannot carry.
+void MessageChecks::CheckSize(NodeId from, const raft::Message& message) {
+  const bool is_snapshot = message.type == MessageType::kSnap;
+  const uint64_t limit = is_snapshot ? run_.settings.snapshot_post_bytes
+                                     : run_.settings.frame_bytes;
+  if (limit == 0) return;
+  const uint64_t bytes = raft::wire::EncodedSize(message);
+  // An append has at most a quarter of the limit, and a chunk half.
+  if (is_snapshot && raft::ChunkIn(message) && bytes > limit / 2) {
+    run_.events.Reach(Milestone::kChunkFilledPost);
+  } else if (message.entries.size() > 1 && bytes > limit / 5) {
+    run_.events.Reach(Milestone::kAppendFilledFrame);
+  }
+  if (bytes <= limit) return;
+  run_.events.Violate(node_sim::kResourcesAreBounded, "message_bytes",
+                      "member {} gave its transport a {} of {} bytes; the "
+                      "limit is {}",
+                      from, raft::Name(message.type), bytes, limit);
+}
+
+bool MessageChecks::Overflows(const Backlog& backlog) const {
+  const Settings& settings = run_.settings;
+  return (settings.outbox_messages != 0 &&
+          backlog.messages > settings.outbox_messages) ||
+         (settings.outbox_bytes != 0 && backlog.messages > 1 &&
+          backlog.bytes > settings.outbox_bytes);
+}
+
+void MessageChecks::OnUnreachable(NodeId from, NodeId to) {
+  const HeapOwner harness;
+  Channel& channel = channels_[{from, to}];
+  channel.reported = sent_;
+  for (const auto& [lane, backlog] : std::exchange(channel.backlogs, {})) {
+    if (Overflows(backlog)) run_.events.Reach(Milestone::kOutboxFull);
+  }
+}
+
 // Of equal messages it takes the oldest that cannot be lost, or else the
 // newest.
 MessageChecks::Channel* MessageChecks::OnDeliver(NodeId to,
                                                  const raft::Message& message) {
+  const HeapOwner harness;
   auto [copy, end] = undelivered_.equal_range(HashOfHead(to, message));
   auto found = end;
   for (; copy != end && (found == end || found->second.is_reported()); ++copy) {
@@ -156,7 +219,7 @@ MessageChecks::Channel* MessageChecks::OnDeliver(NodeId to,
                         "{} arrived after a later one",
                         sent.from, to, SecondsText(sent.time));
   }
-  if (run_.settings.outbox_messages != 0) CheckBacklog(sent);
+  if (LimitsOutbox()) CheckBacklog(sent);
   return sent.channel;
 }
 
@@ -168,26 +231,32 @@ void MessageChecks::CheckBacklog(const Sent& sent) {
   constexpr uint64_t kConnections = 2;  // An old one may still deliver.
   std::vector<Delivery>& deliveries =
       sent.channel->deliveries[LaneOf(sent.message)];
-  uint64_t count = 0;
+  const uint64_t size = raft::wire::EncodedSize(sent.message);
+  if (!sent.is_reported()) {
+    Backlog& backlog = sent.channel->backlogs[LaneOf(sent.message)];
+    --backlog.messages;
+    backlog.bytes -= size;
+  }
+  Backlog held;
   uint64_t bytes = 0;
   uint64_t largest = 0;
   for (auto one = deliveries.rbegin();
        one != deliveries.rend() && one->time > sent.time; ++one) {
-    if (one->number > sent.number || ++count <= run_.settings.outbox_messages)
-      continue;
+    if (one->number > sent.number) continue;
+    held = {held.messages + 1, held.bytes + one->bytes};
+    if (!Overflows(held)) continue;
     bytes += one->bytes;
     largest = std::max(largest, one->bytes);
   }
-  deliveries.push_back(
-      {sent.number, run_.now(), raft::wire::EncodedSize(sent.message)});
+  deliveries.push_back({sent.number, run_.now(), size});
   if (bytes <= kConnections * (kWriteBytes + (2 * largest) +
                                (2 * run_.settings.buffer_bytes)))
     return;
   run_.events.Violate(node_sim::kResourcesAreBounded, "outbox",
                       "at {}, member {} held {} messages for member {}, with "
-                      "{} bytes beyond an outbox of {}",
-                      SecondsText(sent.time), sent.from, count, sent.message.to,
-                      bytes, run_.settings.outbox_messages);
+                      "{} bytes beyond the limits of its outbox",
+                      SecondsText(sent.time), sent.from, held.messages,
+                      sent.message.to, bytes);
 }
 
 // One failure may stand for several snapshots.

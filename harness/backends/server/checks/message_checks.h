@@ -48,6 +48,10 @@ class MessageChecks {
     Micros time = 0;
     uint64_t bytes = 0;
   };
+  struct Backlog {
+    uint64_t messages = 0;
+    uint64_t bytes = 0;
+  };
   // From one node to another. Messages are numbered as they are sent.
   struct Channel {
     bool is_member = false;
@@ -57,6 +61,8 @@ class MessageChecks {
     uint64_t open_snapshots = 0;
     uint64_t taken_snapshots = 0;  // By the receiver, and not yet reported.
     std::map<Lane, std::vector<Delivery>> deliveries;
+    // The messages that have neither arrived nor been reported as lost.
+    std::map<Lane, Backlog> backlogs;
   };
   struct Sent {
     raft::Message message;
@@ -72,6 +78,13 @@ class MessageChecks {
   // Returns null after a violation.
   Channel* OnDeliver(NodeId to, const raft::Message& message);
   void OnSnapshotEnded(NodeId from, NodeId to, bool arrived);
+  void OnUnreachable(NodeId from, NodeId to);
+  void CheckSize(NodeId from, const raft::Message& message);
+  bool LimitsOutbox() const {
+    return run_.settings.outbox_messages != 0 ||
+           run_.settings.outbox_bytes != 0;
+  }
+  bool Overflows(const Backlog& backlog) const;
   void CheckBacklog(const Sent& sent);
 
   Run& run_;

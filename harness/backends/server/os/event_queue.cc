@@ -4,6 +4,7 @@
 #include <functional>
 #include <utility>
 
+#include "harness/world/heap_owner.h"
 #include "raft/base/check.h"
 
 namespace harness::server_sim {
@@ -11,6 +12,7 @@ namespace harness::server_sim {
 void EventQueue::At(Micros time, Task task) {
   RAFT_CHECK(time >= now_, "an event at {} us precedes the time of {} us", time,
              now_);
+  const HeapOwner harness;
   if (free_slots_.empty()) {
     free_slots_.push_back(tasks_.size());
     tasks_.emplace_back();
@@ -41,6 +43,7 @@ struct Alarm::State : std::enable_shared_from_this<State> {
   void Arm() {
     if (due >= armed) return;
     armed = due;
+    const HeapOwner harness;
     clock.At(due, [weak = weak_from_this()] {
       if (const auto self = weak.lock()) self->Expire();
     });
@@ -60,8 +63,11 @@ struct Alarm::State : std::enable_shared_from_this<State> {
   Micros armed = kNever;  // The time of its event.
 };
 
-Alarm::Alarm(EventQueue& clock, Task ring)
-    : state_(std::make_shared<State>(clock, std::move(ring))) {}
+// The state's memory lasts until its last event, so it is not the caller's.
+Alarm::Alarm(EventQueue& clock, Task ring) {
+  const HeapOwner harness;
+  state_ = std::make_shared<State>(clock, std::move(ring));
+}
 
 void Alarm::Set(Micros time) {
   state_->due = time;

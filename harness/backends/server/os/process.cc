@@ -16,8 +16,9 @@ using raft::http::Milliseconds;
 
 class SimTimer final : public raft::http::Network::OneShotTimer {
  public:
-  SimTimer(EventQueue& clock, std::shared_ptr<raft::TaskQueue> loop)
-      : clock_(clock), loop_(std::move(loop)) {}
+  SimTimer(EventQueue& clock, std::shared_ptr<raft::TaskQueue> loop,
+           std::shared_ptr<void> token)
+      : clock_(clock), loop_(std::move(loop)), token_(std::move(token)) {}
 
   void Set(Milliseconds delay, Task task) override {
     alarm_.Set(delay == raft::http::kNoLimit ? kNever
@@ -38,6 +39,7 @@ class SimTimer final : public raft::http::Network::OneShotTimer {
 
   EventQueue& clock_;
   const std::shared_ptr<raft::TaskQueue> loop_;
+  const std::shared_ptr<void> token_;
   std::shared_ptr<Task> task_;
   Alarm alarm_{clock_, [this] { Ring(); }};
 };
@@ -80,7 +82,8 @@ class Process::SimLoop final : public Queue {
     worker_->Join();
   }
   std::unique_ptr<OneShotTimer> NewTimer() override {
-    return std::make_unique<SimTimer>(process_.tcp_.clock(), worker_);
+    return std::make_unique<SimTimer>(process_.tcp_.clock(), worker_,
+                                      process_.threads_.timer_token());
   }
 
   void Connect(const raft::http::Address& address, Milliseconds limit,
@@ -125,7 +128,7 @@ Process::Process(Tcp& tcp, size_t machine, uint64_t seed,
                  raft::OnException on_exception)
     : tcp_(tcp),
       machine_(machine),
-      threads_(tcp.clock(), seed, std::move(on_exception)),
+      threads_(tcp.clock(), seed, std::move(on_exception), machine),
       next_(tcp.clock(), [this] {
         later_.extract(later_.begin()).mapped()();
         if (!later_.empty()) next_.Set(later_.begin()->first);
@@ -155,6 +158,11 @@ size_t Process::OpenSockets() const {
         const auto socket = weak.lock();
         return socket != nullptr && socket->endpoint().held;
       }));
+}
+
+size_t Process::Timers() const {
+  return static_cast<size_t>(threads_.timer_token().use_count() - 1) +
+         later_.size();
 }
 
 std::shared_ptr<SimSocket> Process::NewSocket(const EndpointPtr& end,

@@ -32,6 +32,8 @@ class Process final : public raft::http::Network {
   void Disconnect(bool power_cut);
   // The number of sockets that the program has not closed.
   size_t OpenSockets() const;
+  // The number of its timers, and of its attempts to connect.
+  size_t Timers() const;
 
  private:
   class SimLoop;

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "harness/world/heap_owner.h"
 #include "raft/base/check.h"
 
 namespace harness::server_sim {
@@ -77,6 +78,7 @@ void SimSocket::Write(std::vector<raft::http::Piece> pieces, Milliseconds limit,
     unwritten_.emplace_back(piece->text);
   }
   if (end_->dialled && !pieces_.empty() && tcp_.on_request != nullptr) {
+    const HeapOwner harness;
     tcp_.on_request(end_, pieces_[0].text, pieces_[0].payload.view());
   }
   patience_ = limit;

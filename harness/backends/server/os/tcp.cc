@@ -4,6 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "harness/world/heap_owner.h"
+
 namespace harness::server_sim {
 namespace {
 
@@ -12,6 +14,9 @@ constexpr Micros kSegmentTime = 4 * kMillisecond;
 constexpr Micros kSweepInterval = 250 * kMillisecond;
 // Linux gives up after so many unanswered keep-alive probes.
 constexpr uint64_t kKeepAliveProbes = 9;
+// On Linux, cuts of 0.9 and 3.5 s silence a stream for 1.6 and 6.6 s.
+constexpr Micros kFirstRetransmission = 206 * kMillisecond;
+constexpr Micros kRetransmissionIntervalMax = 120 * kSecond;
 
 void NotifySocket(const Endpoint& end) {
   if (end.on_change != nullptr) end.on_change();
@@ -38,13 +43,14 @@ Tcp::Tcp(EventQueue& clock, const Options& options)
 }
 
 // RFC 5737 reserves these addresses for examples.
-std::string Tcp::HostOf(size_t machine) {
-  return "192.0.2." + std::to_string(machine);
+std::string Tcp::HostOf(size_t machine, bool second) {
+  return (second ? "198.51.100." : "192.0.2.") + std::to_string(machine);
 }
 
 std::optional<size_t> Tcp::MachineAt(std::string_view host) const {
   for (size_t machine = 0; machine < machines_.size(); ++machine) {
-    if (host == HostOf(machine)) return machine;
+    if (host == HostOf(machine) || host == HostOf(machine, /*second=*/true))
+      return machine;
   }
   return std::nullopt;
 }
@@ -73,6 +79,7 @@ EndpointPtr Tcp::Connect(size_t from, size_t to, uint16_t port) {
 }
 
 size_t Tcp::Write(Endpoint& end, std::string_view bytes) const {
+  const HeapOwner harness;
   const size_t used = end.unsent.size() + end.in_flight;
   bytes = bytes.substr(0, std::max(options_.buffer_bytes, used) - used);
   end.unsent.Put(bytes);
@@ -80,6 +87,7 @@ size_t Tcp::Write(Endpoint& end, std::string_view bytes) const {
 }
 
 std::string Tcp::Read(const EndpointPtr& end) {
+  const HeapOwner harness;
   size_t count = std::min(end->unread.size(), kSegmentBytesMax);
   Random& random = link(end->far->machine, end->machine).random;
   if (options_.fragments && random.Below(3) == 0)
@@ -90,17 +98,42 @@ std::string Tcp::Read(const EndpointPtr& end) {
 }
 
 void Tcp::Close(const EndpointPtr& end) {
+  const HeapOwner harness;
   if (std::exchange(end->closed, true) || end->failed) return;
   if (!end->unread.empty()) return SendReset(end);
   end->ends = true;
   Flush(end);
 }
 
-bool Tcp::CanTransmit(const Endpoint& end) {
+// `waited` and `until` count from the first transmission that failed.
+void Tcp::BackOff(const EndpointPtr& end, Micros waited, Micros until) {
+  end->backs_off = true;
+  clock_.At(clock_.now() + (until - waited), [this, end, until] {
+    if (end->failed || (end->closed && end->far->closed)) return;
+    if (!CarriesBothWays(end->machine, end->far->machine)) {
+      return BackOff(end, until,
+                     until + std::min(until, kRetransmissionIntervalMax));
+    }
+    end->backs_off = false;
+    if (on_late_resume != nullptr) on_late_resume();
+    Flush(end);
+  });
+}
+
+// An end that cannot reach its peer begins to back off here.
+bool Tcp::CanTransmit(const EndpointPtr& sender) {
+  const Endpoint& end = *sender;
   const Endpoint& far = *end.far;
-  if (end.failed || end.silent || !Carries(end.machine, far.machine))
+  const bool has_fin = end.ends && !end.fin_sent;
+  if (end.failed || end.silent || end.backs_off ||
+      (end.unsent.empty() && !has_fin))
     return false;
-  if (end.unsent.empty()) return end.ends && !end.fin_sent;
+  if (options_.retransmits && !CarriesBothWays(end.machine, far.machine)) {
+    BackOff(sender, 0, kFirstRetransmission);
+    return false;
+  }
+  if (!Carries(end.machine, far.machine)) return false;
+  if (end.unsent.empty()) return true;
   const Link& used = link(end.machine, far.machine);
   if (used.hangs_on_large &&
       (used.passes_prefix ? end.sent_prefix
@@ -111,7 +144,8 @@ bool Tcp::CanTransmit(const Endpoint& end) {
 }
 
 void Tcp::Flush(const EndpointPtr& end) {
-  if (end->queued || !CanTransmit(*end)) return;
+  const HeapOwner harness;
+  if (end->queued || !CanTransmit(end)) return;
   end->queued = true;
   Link& used = link(end->machine, end->far->machine);
   used.senders.push_back(end);
@@ -122,8 +156,8 @@ void Tcp::Serve(Link& link) {
   while (!link.senders.empty() && link.free_at <= clock_.now()) {
     EndpointPtr end = std::move(link.senders.front());
     link.senders.pop_front();
-    if (CanTransmit(*end)) Transmit(link, end);
-    end->queued = CanTransmit(*end);
+    if (CanTransmit(end)) Transmit(link, end);
+    end->queued = CanTransmit(end);
     if (end->queued) link.senders.push_back(std::move(end));
   }
   if (link.senders.empty() || std::exchange(link.scheduled, true)) return;
@@ -201,7 +235,7 @@ void Tcp::Probe(Endpoint& end) {
   const bool retransmits = end.in_flight > 0 || !end.unsent.empty();
   const Micros interval = end.dialled || retransmits ? kSecond : 15 * kSecond;
   const Micros quiet = clock_.now() - std::max(end.active_at, end.confirmed_at);
-  if (end.failed || quiet < interval) return;
+  if (end.failed || end.backs_off || quiet < interval) return;
   if (!end.silent && CarriesBothWays(end.machine, end.far->machine)) {
     end.confirmed_at = clock_.now();
     if (end.far->failed) Reset(end);

@@ -1,7 +1,8 @@
 // Tcp: the simulated links and connections between machines.
 //
 // Bytes arrive in order and at most once. The connections of a link share its
-// rate segment by segment. A segment is acknowledged when it arrives.
+// rate segment by segment. A segment is acknowledged when it arrives. With
+// Options::retransmits, that needs the link in the other direction too.
 #pragma once
 
 #include <cstdint>
@@ -51,6 +52,7 @@ struct Endpoint {
   bool closed = false;       // Arriving data causes a reset.
   bool failed = false;       // The kernel has dropped it.
   bool silent = false;       // It transmits nothing, for good.
+  bool backs_off = false;    // It waits for its next retransmission.
   bool sent_prefix = false;  // See Link::passes_prefix.
   Micros active_at = 0;      // When bytes last arrived, at either end.
   Micros confirmed_at = 0;   // When a keep-alive probe was last answered.
@@ -99,13 +101,16 @@ class Tcp {
     size_t buffer_bytes = 4 << 20;  // Of each end, for each direction.
     bool fragments = false;         // A read may end at any byte.
     uint64_t seed = 1;
+    // As on Linux, a cut in either direction stops an end that has data, and it
+    // continues only at a retransmission. Their times double.
+    bool retransmits = false;
   };
   using Accept = std::function<void(EndpointPtr)>;
 
   Tcp(EventQueue& clock, const Options& options);
 
-  // The IP address of a machine.
-  static std::string HostOf(size_t machine);
+  // One of the two IP addresses of a machine.
+  static std::string HostOf(size_t machine, bool second = false);
   std::optional<size_t> MachineAt(std::string_view host) const;
 
   EventQueue& clock() const { return clock_; }
@@ -135,6 +140,8 @@ class Tcp {
 
   // The other end learns of this when it sends data or a keep-alive probe.
   static void Reset(Endpoint& end);
+  // Resets `end`, and soon the other end.
+  void SendReset(const EndpointPtr& end);
   // Closes the machine's connections, or with `power_cut` drops them silently.
   void EndProcess(size_t machine, bool power_cut);
   void PowerOn(size_t machine);
@@ -144,6 +151,8 @@ class Tcp {
   std::function<void(const EndpointPtr&, std::string_view head,
                      std::string_view body)>
       on_request;
+  // An end has waited for a retransmission over a healed link. May be null.
+  std::function<void()> on_late_resume;
 
  private:
   struct Machine {
@@ -152,11 +161,11 @@ class Tcp {
   };
 
   bool Carries(size_t from, size_t to);
-  bool CanTransmit(const Endpoint& end);
+  bool CanTransmit(const EndpointPtr& sender);
+  void BackOff(const EndpointPtr& end, Micros waited, Micros until);
   void Serve(Link& link);
   void Transmit(Link& link, const EndpointPtr& end);
   void Arrive(const EndpointPtr& sender, std::string_view bytes);
-  void SendReset(const EndpointPtr& end);
   void Probe(Endpoint& end);
   void Sweep();
 

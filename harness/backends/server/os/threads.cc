@@ -1,5 +1,6 @@
 #include "harness/backends/server/os/threads.h"
 
+#include "harness/world/heap_owner.h"
 #include "raft/base/check.h"
 
 namespace harness::server_sim {
@@ -7,8 +8,10 @@ namespace {
 
 class VirtualPulse final : public raft::PeriodicTimer {
  public:
-  VirtualPulse(EventQueue& clock, Micros interval, std::function<void()> fire)
-      : alarm_(clock, [this, &clock, interval, fire = std::move(fire)] {
+  VirtualPulse(EventQueue& clock, Micros interval, std::function<void()> fire,
+               std::shared_ptr<void> token)
+      : token_(std::move(token)),
+        alarm_(clock, [this, &clock, interval, fire = std::move(fire)] {
           alarm_.Set(clock.now() + interval);
           fire();
         }) {
@@ -16,6 +19,7 @@ class VirtualPulse final : public raft::PeriodicTimer {
   }
 
  private:
+  const std::shared_ptr<void> token_;
   Alarm alarm_;
 };
 
@@ -33,7 +37,8 @@ std::unique_ptr<raft::TaskQueue> Threads::NewQueue(
 std::unique_ptr<raft::PeriodicTimer> Threads::NewTimer(
     std::chrono::milliseconds interval, std::function<void()> fire) {
   return std::make_unique<VirtualPulse>(
-      clock_, MicrosOf(interval) + Queue::kWakeUpLatency, std::move(fire));
+      clock_, MicrosOf(interval) + Queue::kWakeUpLatency, std::move(fire),
+      timer_token_);
 }
 
 bool Threads::RunEarliest() {
@@ -113,6 +118,7 @@ void Threads::Queue::Run(size_t count) {
   if (count == 0) return;
   threads_.clock_.CountWork();
   running_ = true;
+  const HeapOwner owner(threads_.member_, name_.empty() ? "HTTP" : name_);
   const Queue* const outer = std::exchange(threads_.current_, this);
   for (; count > 0; --count) {
     Task task = std::move(tasks_.front());

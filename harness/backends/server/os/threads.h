@@ -14,6 +14,7 @@
 #include "harness/backends/server/os/event_queue.h"
 #include "harness/world/random.h"
 #include "raft/cluster/node/executor.h"
+#include "raft/types.h"
 
 namespace harness::server_sim {
 
@@ -23,9 +24,14 @@ class Threads final : public raft::Executor {
  public:
   class Queue;
 
-  // `on_exception` receives all that a task throws.
-  Threads(EventQueue& clock, uint64_t seed, raft::OnException on_exception)
-      : clock_(clock), random_(seed), on_exception_(std::move(on_exception)) {}
+  // `on_exception` receives all that a task throws. `member` owns what the
+  // tasks allocate.
+  Threads(EventQueue& clock, uint64_t seed, raft::OnException on_exception,
+          raft::NodeId member = raft::kNone)
+      : clock_(clock),
+        random_(seed),
+        on_exception_(std::move(on_exception)),
+        member_(member) {}
 
   std::unique_ptr<raft::TaskQueue> NewQueue(
       const char* name, std::function<void()> after_round,
@@ -44,6 +50,8 @@ class Threads final : public raft::Executor {
   void SetLatency(std::string_view name, Micros latency);
   // Runs workers until none has a task.
   void Drain();
+  // Each timer of the process holds a copy while it exists.
+  const std::shared_ptr<void>& timer_token() const { return timer_token_; }
 
  private:
   bool RunEarliest();
@@ -51,6 +59,8 @@ class Threads final : public raft::Executor {
   EventQueue& clock_;
   harness::Random random_;
   const raft::OnException on_exception_;
+  const raft::NodeId member_;
+  const std::shared_ptr<void> timer_token_ = std::make_shared<char>();
   std::vector<Queue*> queues_;
   const Queue* current_ = nullptr;
 };

@@ -1,0 +1,56 @@
+// Memberships: compares the committed membership changes with the requests, and
+// with what the members report.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "harness/backends/server/call.h"
+#include "harness/backends/server/run.h"
+#include "raft/cluster/node/watcher.h"
+#include "raft/cluster/state_machine.h"
+
+namespace harness::server_sim {
+
+// It watches all nodes, and learns of a change when one of them applies it.
+class Memberships final : public raft::Watcher {
+ public:
+  explicit Memberships(Run& run) : run_(run) {}
+
+  // A request for a change has succeeded. `index` is that of its entry, or 0 if
+  // the response has none.
+  void CheckAcknowledged(const Call& call, raft::Index index);
+  // `json` is the list of members at `index`.
+  void CheckList(NodeId at, raft::Index index, std::string_view json);
+  bool WasRemoved(NodeId id) const;
+  // The newest address of a member at `index`; empty if it has none.
+  std::string AddressOf(NodeId id, raft::Index index = raft::kUnlimited) const;
+
+  void HandedOut(const raft::Batch& batch) override;
+  void Began(const raft::Storage& /*log*/) override {}
+  void Heard(const raft::Message& /*message*/) override {}
+  void Said(const raft::Message& /*message*/) override {}
+  void Wrote(const raft::SnapshotPtr& /*snapshot*/,
+             std::span<const raft::Entry> /*entries*/,
+             const raft::HardState* /*hard_state*/) override {}
+  void Rested(const raft::Glance& /*glance*/,
+              const raft::ConfState& /*members*/) override {}
+
+ private:
+  // Of the changes that were made.
+  struct Made {
+    raft::ConfChangeSingle change;
+    std::string address;
+    raft::ConfState members;  // After it.
+  };
+
+  const raft::ConfState& MembersAt(raft::Index index) const;
+
+  Run& run_;
+  std::map<raft::Index, Made> changes_ = {{0, {}}};
+};
+
+}  // namespace harness::server_sim
