@@ -103,12 +103,13 @@ ROOMS = {
     "harness/wal": _WORLD + ["harness/durable", "raft/cluster/node"],
     "harness/interop": _STORED + _DURABLE + ["harness/flags"],
     "harness/raftproof_server": _ACTION + ["harness/backends/server", "harness/node_sim"],
+    "harness/print_settings": _ACTION + ["harness/backends/node", "harness/backends/server"],
     "harness/raftproof_tools": _TESTED + ["harness/subject", "harness/bugs", "harness/lin", "harness/wal"],
     "harness/raftproof_no_tools": ["harness/raftproof_tools"],
     "harness/raftproof": _TESTED + ["harness/backends/node", "harness/backends/subject", "harness/node_sim", "harness/view", "harness/launcher", "harness/raftproof_tools"],
 }
 
-BACKEND_USERS = ["harness/raftproof", "harness/raftproof_server", "harness/backends/server", "harness/node_sim", "harness/conformance", "harness/scenario", "harness/subject"]
+BACKEND_USERS = ["harness/print_settings", "harness/raftproof", "harness/raftproof_server", "harness/backends/server", "harness/node_sim", "harness/conformance", "harness/scenario", "harness/subject"]
 
 # A header that only some files may name, although the floors would allow more:
 # the beginnings of those files' paths. Tests and benches may name it anywhere
@@ -156,6 +157,7 @@ _FILE_ROOMS = {
     "raft/example/start_counter": "raft/example",
     "raft/example/durable_nodes": "raft/example",
     "raft/example/one_node": "raft/example",
+    "harness/print_settings": "harness",
     "harness/raftproof": "harness",
     "harness/raftproof_no_tools": "harness",
     "harness/raftproof_server": "harness",

@@ -15,6 +15,8 @@ CORE_GOLDEN, NODE_GOLDEN = "corpus/golden.txt", "corpus/golden_node.txt"
 REWRITE_GOLDEN = "//harness/run:rewrite_golden"
 # Each file, and the program that prints it.
 PRINTED = {"docs/invariants.md": "//invariants:print_manual",
+           "docs/goals.md": "//invariants:print_goals",
+           "docs/settings.md": "//harness:print_settings",
            "docs/faults.md": "//harness/action:print_faults",
            NODE_GOLDEN: "//harness/node_sim:print_golden"}
 # Each list that follows from the sources alone, and the command that rewrites it.

@@ -37,6 +37,8 @@ esac""",
     "bazel-bin/harness/run/rewrite_golden": 'echo core >"$BUILD_WORKSPACE_DIRECTORY/corpus/golden.txt"',
     "bazel-bin/harness/node_sim/print_golden": "echo node",
     "bazel-bin/invariants/print_manual": "echo page",
+    "bazel-bin/invariants/print_goals": "echo page",
+    "bazel-bin/harness/print_settings": "echo page",
     "bazel-bin/harness/action/print_faults": "echo page",
     "bazel-bin/harness/scenario/tests/scenarios_test": "",
 }
@@ -52,7 +54,7 @@ class RefreshTest(unittest.TestCase):
             cls.write(name, f"#!/bin/sh\n{script}\n").chmod(0o755)
         cls.write("corpus/reference/library/a.txt", "log-level none\n----\nok\n")
         cls.write("ci/checks/message_table.py", 'TABLE = "invariants/keys/message_keys.inc"')
-        for name in (RECORD, "docs/invariants.md", "docs/faults.md",
+        for name in (RECORD, "docs/invariants.md", "docs/faults.md", "docs/goals.md", "docs/settings.md",
                      "corpus/compat/0.4.0/traces/none",
                      "corpus/compat/0.5.0/traces/none", "corpus/compat/0.6.0/traces/none"):
             cls.write(name, "")
