@@ -8,7 +8,7 @@ BRINGS_LIBFUZZER = select({
     "//conditions:default": ["//harness/fuzz:other_libfuzzer"],
 })
 
-def fuzz_target(name, srcs, deps = [], size = "small", tags = [], **kwargs):
+def fuzz_target(name, srcs, deps = [], size = "small", tags = [], checks = "", **kwargs):
     """A test that replays a corpus; under --config=fuzz a libFuzzer binary.
 
     The corpus of `wire_fuzz` is corpus/fuzz/wire/: every file in it is one
@@ -23,6 +23,7 @@ def fuzz_target(name, srcs, deps = [], size = "small", tags = [], **kwargs):
       deps: what srcs include.
       size: of the test that replays.
       tags: `fuzz` is added.
+      checks: the property, in one sentence for docs/fuzz-targets.md.
       **kwargs: passed to cc_test.
     """
     if not name.endswith("_fuzz"):

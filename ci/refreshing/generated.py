@@ -7,6 +7,7 @@ import sys
 import tempfile
 
 from ci.checks import message_table
+from ci.refreshing import fuzz_page
 from ci.refreshing.changes import Changes, committed, lines_changed, name_of
 from harness.support import building
 from harness.support.paths import ROOT
@@ -22,7 +23,8 @@ PRINTED = {"docs/invariants.md": "//invariants:print_manual",
 # Each list that follows from the sources alone, and the command that rewrites it.
 # The message table covers the files of the first.
 LISTS = {"ci/oss-fuzz/sources.txt": ("bazel", "run", "//ci/oss-fuzz:rewrite"),
-         message_table.TABLE: (sys.executable, "-m", message_table.__name__)}
+         message_table.TABLE: (sys.executable, "-m", message_table.__name__),
+         fuzz_page.PAGE: (sys.executable, "-m", fuzz_page.__name__)}
 
 
 def call(*command: str | pathlib.Path, **variables: str) -> subprocess.CompletedProcess[str]:

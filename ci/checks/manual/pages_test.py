@@ -7,6 +7,7 @@ import tempfile
 import unittest
 
 from ci.checks.manual import blocks, links, pages, prose
+from ci.refreshing import fuzz_page
 from harness.support.paths import ROOT
 
 
@@ -51,10 +52,11 @@ class ManualTest(unittest.TestCase):
         self.assert_none([error for page in self.pages
                           for error in prose.errors(page)])
 
-    def test_the_fuzzing_page_lists_every_corpus(self):
-        text = (ROOT / "docs/fuzzing.md").read_text()
+    def test_the_page_of_fuzz_targets_is_current_and_lists_every_corpus(self):
+        text = (ROOT / fuzz_page.PAGE).read_text()
+        self.assertEqual(text, fuzz_page.render(), "run ci/refresh")
         self.assertEqual(
-            set(re.findall(r"`(\w+)_fuzz`", text)),
+            set(re.findall(r"\| `(\w+)_fuzz`", text)),
             {path.split("/")[2] for path in git("ls-files", "corpus/fuzz")})
 
 
