@@ -23,6 +23,7 @@ import yaml
 
 from ci.packaging import installed
 from ci.packaging.sandbox import TIMEOUT_SECONDS, Sandbox
+from ci.refreshing import seeds
 from ci.slurm.fake import FakeSlurm
 from harness.compat import campaign_store
 from harness.compat.releases import FIXTURES
@@ -34,6 +35,7 @@ NAME = f"raftproof-{VERSION}-linux-x86_64"
 SMALL = ("--seed", "1", "--jobs", "1", "--for", "9m")
 VIOLATING = (*SMALL, "--engines", "swarm", "--runs", "2000", "--set",
              "reuse_ids=1", "--until-violation")
+TINYRAFT_SEARCH = f"--seed {seeds.recorded('tinyraft-random')} --strategy random --until-violation"
 CHECKOUT_COMMAND = re.compile(r"\bci/(campaign|raftproof|chaos)\b")
 # Sources the script $1 and completes the words after it.
 COMPLETE = """
@@ -222,8 +224,7 @@ class PackageTest(unittest.TestCase):
                         self.work / "kit")
         subject = "--subject", "python3 kit/tinyraft_adapter.py"
         self.expect(0, "raftproof", "check-subject", *subject)
-        self.campaign(1, *SMALL, *subject, "--strategy", "random",
-                      "--until-violation", "--no-minimize")
+        self.campaign(1, *SMALL[2:], *subject, *TINYRAFT_SEARCH.split(), "--no-minimize")
         self.campaign(0, "report", *subject)
         folder = "out/campaign-tinyraft/report"
         row, = self.report(folder)["falls"]
@@ -242,7 +243,7 @@ class PackageTest(unittest.TestCase):
                "RUNNER_TEMP": self.work / "runner", "GITHUB_PATH": self.work / "paths"}
         self.expect(0, "bash", "-ec", install, env=env)
         env["PATH"] = f"{(self.work / 'paths').read_text().strip()}:{env['PATH']}"
-        for limit in "--seed 1 --strategy random --until-violation", "--runs 1":
+        for limit in TINYRAFT_SEARCH, "--runs 1":
             self.expect(1, "bash", "-ec", f"{campaign} --jobs 1 --no-minimize {limit}", env=env)
         self.expect(0, "bash", "-ec", report, env=env)
         self.assertTrue(self.report(steps[-1]["with"]["path"])["falls"])

@@ -4,9 +4,9 @@
     ci/refresh --large    also recount the large and huge models
 
 It rewrites the golden fingerprints and their versions, the models' counts, the
-record of the released traces, the message table, and generated pages and lists.
-It searches for each stale regression trace again on its mutant, for a CPU
-minute. It names the files that need repair by hand, and deletes none.
+record of the released traces, the tests' seeds, the message table, and generated
+pages and lists. It searches for each stale regression trace again on its mutant,
+for a CPU minute. It names the files that need repair by hand, and deletes none.
 
 If the library violates an invariant, or a model misses a coverage goal, it
 records no behaviour. A version rises once, relative to the last commit.
@@ -18,7 +18,7 @@ a failed build, 3 some files need repair by hand.
 import argparse
 import sys
 
-from ci.refreshing import generated, handwritten, models, released, versions
+from ci.refreshing import generated, handwritten, models, released, seeds, versions
 from ci.refreshing.changes import Changes
 from ci.refreshing.search import cpu_seconds
 from ci.refreshing.traces import Traces
@@ -72,7 +72,7 @@ def refresh(changes: Changes, options: argparse.Namespace) -> None:
     generated.refresh_lists(changes)
     library = Raftproof(building.build(LABEL, SERVER_SIMULATION)[0])
     step("replaying seeded runs and stored traces")
-    seeds, states = generated.refresh(changes), released.check(changes)
+    drawn, states = generated.refresh(changes), released.check(changes)
     traces = Traces(changes, library, traces_in("traces", "beyond"))
     if changes.failures:
         return
@@ -87,12 +87,14 @@ def refresh(changes: Changes, options: argparse.Namespace) -> None:
     if changes.failures:
         return
     models.record(changes, counts, versions.refresh(
-        changes, base, seeds=bool(seeds),
-        states=states if options.seeds_only else states | seeds,
+        changes, base, seeds=bool(drawn),
+        states=states if options.seeds_only else states | drawn,
         counts=models.outdate_version(counts, base[versions.COUNTS])))
     handwritten.check_scripts(changes, library)
     for trace in traces_in("failures"):
         traces.refresh_long(trace, library)
+    step("checking the seeds from which tests search")
+    seeds.refresh(changes, library.path)
     refresh_with_mutants(changes, traces)
     if changes.failures:
         return

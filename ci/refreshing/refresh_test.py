@@ -21,6 +21,7 @@ LIBRARY, MUTANT = (pathlib.Path(path).resolve() for path in sys.argv[1:3])
 TRACE, PATCH = "corpus/traces/votes_for_any_log.textproto", "corpus/bugs/votes_for_any_log.patch"
 MODEL, OTHER_MODEL = (f"corpus/models/small/{name}.model" for name in ("elect", "read"))
 VERSIONS, RECORD = "harness/trace/versions.cc", "corpus/compat/replays.txt"
+SEEDS = "corpus/seeds.txt"
 COPIED = ("ci/**/*", "harness/**/*.py", "harness/campaign/**/*", "raft/core/election.cc",
           "invariants/keys/*", ".gitignore", "corpus/scripts/quorum/*",
           "corpus/compat/0.3.0/traces/drive_0.min.*", TRACE, PATCH, MODEL, OTHER_MODEL, VERSIONS)
@@ -54,7 +55,8 @@ class RefreshTest(unittest.TestCase):
             cls.write(name, f"#!/bin/sh\n{script}\n").chmod(0o755)
         cls.write("corpus/reference/library/a.txt", "log-level none\n----\nok\n")
         cls.write("ci/checks/message_table.py", 'TABLE = "invariants/keys/message_keys.inc"')
-        for name in (RECORD, "docs/invariants.md", "docs/faults.md", "docs/goals.md", "docs/settings.md",
+        for name in (RECORD, SEEDS, "docs/fuzz-targets.md", "docs/invariants.md",
+                     "docs/faults.md", "docs/goals.md", "docs/settings.md",
                      "corpus/compat/0.4.0/traces/none",
                      "corpus/compat/0.5.0/traces/none", "corpus/compat/0.6.0/traces/none"):
             cls.write(name, "")
@@ -131,6 +133,16 @@ class RefreshTest(unittest.TestCase):
         self.assertIn("no_mutant.textproto: ", output)
         self.assertIn("# A comment.\n", self.read(TRACE))
         self.assertIn("1 passed, 0 failed", self.call("ci/hunt", "--traces"))
+
+    def test_a_stale_seed_is_replaced_or_named(self):
+        search = "--engines swarm --set reuse_ids=1 --runs 1"
+        self.write(SEEDS, f"# A comment.\nstale 9999 {search}\nwrong 1 --engines none\n")
+        output, changed = self.refresh(code=3)
+        self.assertEqual(changed, {SEEDS})
+        self.assertIn(f"{SEEDS}: wrong: ", output)
+        seed = re.fullmatch(rf"# A comment.\nstale (\d+) {search}\nwrong 1 .*\n", self.read(SEEDS))[1]
+        self.call("ci/campaign", *search.split(), "--seed", seed, "--jobs=1", "--no-minimize",
+                  "--program", LIBRARY, code=1)
 
     def test_a_patch_that_does_not_apply_is_named(self):
         self.edit("raft/core/election.cc", "can_vote", "may_vote")

@@ -6,6 +6,7 @@
 import argparse
 import json
 import pathlib
+import py_compile
 import re
 import shutil
 import signal
@@ -18,6 +19,7 @@ from unittest import mock
 from xml.etree import ElementTree
 
 from ci.checks import subject_traces
+from ci.refreshing import seeds
 from harness.campaign import (
     falls,
     firsts,
@@ -31,7 +33,7 @@ from harness.campaign.store import Store
 from harness.campaign.tests import forked
 from harness.support.paths import ROOT
 
-COMMAND = "echo >>started; exec python3 -B kit/tinyraft_adapter.py"
+COMMAND = "echo >>started; exec python3 -B -S kit/tinyraft_adapter.py"
 SUBJECT = "--subject", COMMAND
 SEARCH = ("--seed", "1", "--jobs", "1", "--for", "9m", "--strategy", "random")
 FIRST = (*SEARCH, "--until-violation", "--no-minimize")
@@ -59,6 +61,7 @@ class CampaignCase(unittest.TestCase):
         self.work = pathlib.Path(
             self.enterContext(tempfile.TemporaryDirectory())).resolve()
         shutil.copytree(ROOT / "harness/subject/kits/python", self.work / "kit")
+        py_compile.compile(self.work / "kit/raftproof_kit.py")  # No test edits it.
 
     def edit(self, name, old, new):
         path = self.work / "kit" / name
@@ -276,7 +279,8 @@ class SubjectTest(CampaignCase):
 
     def test_rapidcheck_and_the_model_checker_find_the_deliberate_bug(self):
         for engine in ("rapidcheck", "explore"):
-            self.campaign(1, *SUBJECT, *SEARCH[:-2], "--engines", engine, "--nodes", "3",
+            self.campaign(1, *SUBJECT, "--seed", seeds.recorded(f"tinyraft-{engine}"),
+                          *SEARCH[2:-2], "--engines", engine, "--nodes", "3",
                           "--until-violation", "--no-minimize", store=engine)
             record, = Store(self.work / engine).falls().values()
             self.assertRegex(falls.sample(record)["command"],
@@ -347,10 +351,10 @@ class SignatureTest(CampaignCase):
         replay = PROGRAM, "replay", trace, *SUBJECT, "--ignore-fingerprints"
         subprocess.run((*replay, "--transcript", "lines"), cwd=self.work,
                        capture_output=True, check=False)
-        seeds = re.findall(r'"seed":(\d+)', (self.work / "lines").read_text())
+        started = re.findall(r'"seed":(\d+)', (self.work / "lines").read_text())
         self.edit(RAFT, "elif self.peers:", "elif self.peers or self.lucky:")
         self.edit(RAFT, "        self.random =", f"        self.lucky = "
-                  f"str(seed) in {seeds}\n        self.random =")
+                  f"str(seed) in {started}\n        self.random =")
         subprocess.run(replay, cwd=self.work, check=True, capture_output=True)
         self.assertIn("still reproduces", self.search(0, nodes="3"))
 
