@@ -57,6 +57,10 @@ class SimFile {
   // file has so many bytes.
   void FlipBit(uint64_t offset, int bit);
 
+  // True if a power cut changes nothing.
+  bool IsSure() const {
+    return size_.ways.empty() && !size_.dirty && sectors_.empty();
+  }
   // In how many ways each thing may end that is not sure: the length, and each
   // sector by its number. Way 0 is how it was at the last sync.
   void AppendChoices(std::vector<uint32_t>& choices) const;

@@ -35,6 +35,8 @@ void SimFileSystem::Crash(std::span<const uint32_t> choices) {
              CrashChoices().size());
   for (size_t i = 0; i < nodes_.size(); ++i) {
     if (nodes_[i] == nullptr) continue;
+    // Copies of the file system go on sharing such a node.
+    if (nodes_[i]->changes.empty() && nodes_[i]->file.IsSure()) continue;
     Node& node = Changed(static_cast<Number>(i));
     for (const NameChange& change : node.changes) {
       if (choices.front() != 0) change.On(node.synced);
