@@ -19,7 +19,8 @@ import subprocess
 import sys
 import termios
 
-from harness.support.case_filter import selected
+from harness.support.case_filter import STATISTICS, selected
+from harness.support.stored_traces import is_of_servers
 
 RAFTPROOF = sys.argv[1]
 PLANTED = sys.argv[2]
@@ -54,17 +55,16 @@ def replays_and_minimizes_what_fuzzers_leave():
     inputs = [name for name in FILES if not name.endswith(".textproto")]
     assert inputs, "no inputs of a fuzzer"
     # The fuzz target's own test replays the whole corpus.
-    for name in sorted(inputs)[::len(inputs) // 60 + 1]:
+    for name in sorted(inputs)[::len(inputs) // (60 if STATISTICS else 15) + 1]:
         crash = TEMPORARY / "crash-1"
         shutil.copyfile(name, crash)
-        expect(raftproof("replay", crash), 0, "actions, no violation")
         expect(raftproof("replay", crash, "--json"), 0, '"violation":null')
         expect(raftproof("replay", crash, "--verbose"), 0, ") Term:")
-        expect(raftproof("view", crash), 0, "")
-        expect(raftproof("minimize", crash), 2, "the trace has no violation")
-        for command in ("replay", "view", "minimize"):
-            said = raftproof(command, crash)[1]
-            assert said.count("crash-1: read as a fuzzer input with ") == 1
+        for command, code, text in (("replay", 0, "actions, no violation"), ("view", 0, ""),
+                                    ("minimize", 2, "the trace has no violation")):
+            got = raftproof(command, crash)
+            expect(got, code, text)
+            assert got[1].count("crash-1: read as a fuzzer input with ") == 1
 
 
 def replays_and_minimizes_what_falls_under_a_fuzzer():
@@ -424,7 +424,12 @@ def says_where_a_replay_contradicts_the_trace():
 def two_processes_give_the_same_fingerprints_at_every_step():
     other = dict(os.environ, SOMETHING="x" * 4097, MALLOC_PERTURB_="85")
     steps = 0
+    # A trace of servers takes up to seconds, so the first one is the sample.
+    slow = [name for name in FILES
+            if is_of_servers(pathlib.Path(name).read_text(errors="replace"))]
     for name in FILES:
+        if name in slow[1:] and not STATISTICS:
+            continue
         first = raftproof("replay", name, "--fingerprints")
         second = raftproof("replay", name, "--fingerprints",
                            environment=other)

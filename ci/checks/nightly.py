@@ -45,7 +45,10 @@ THREADED = ("//raft/base:payload_test", "//raft/durable/wal:log_test",
             "//harness/explore:state_set_test", "//harness/lin:in_order_test")
 STATISTICS = ("//harness/backends/server:failover_test", "//harness/campaign:guided_test",
               "//harness:server_test", "//invariants/linearizability:shrink_test",
-              "//harness/wal:recovery_property_test")
+              "//harness/wal:recovery_property_test", "//harness/conformance:log_store_test",
+              "//harness:raftproof_test",
+              *(f"//harness/subject/tests:{name}_test"
+                for name in ("declared_faults", "liveness", "rules", "variations")))
 # Of the tests in raft/cluster/node; by day they have far fewer.
 ROUNDS = 3000
 STOPS = 10000

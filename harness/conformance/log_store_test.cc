@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <cstdlib>
 #include <memory>
 #include <set>
 #include <string>
@@ -39,9 +40,11 @@ OpenLogStore DiskLogWithCache(
 }
 
 TEST(LogSuite, DiskLogConforms) {
+  const uint64_t runs =
+      std::getenv("RAFTPROOF_STATISTICS") == nullptr ? 100 : 400;
   for (const uint64_t cache_bytes : {100, 1 << 20}) {
     const auto result =
-        CheckLogStore(DiskLogWithCache(cache_bytes), {.runs = 400});
+        CheckLogStore(DiskLogWithCache(cache_bytes), {.runs = runs});
     EXPECT_TRUE(result);
     EXPECT_THAT(result.not_checked, ElementsAre());
     EXPECT_THAT(result.notices, ElementsAre());

@@ -26,6 +26,11 @@ def fake(rules: Json, **hello: object) -> str:
     return "exec " + shlex.join(words)
 
 
+def silent_runs(count: int) -> int:
+    """The length of a search that shows that false alarms are rare."""
+    return count if "RAFTPROOF_STATISTICS" in os.environ else count // 3
+
+
 def events(*listed: Json) -> Json:
     return {"events": list(listed)}
 

@@ -7,7 +7,7 @@ import shlex
 import sys
 import unittest
 
-from harness.subject.tests.case import SubjectCase, events, fake, status
+from harness.subject.tests.case import SubjectCase, events, fake, silent_runs, status
 
 HERE = pathlib.Path(__file__).absolute().parent
 ERROR, ABORT, SHUTDOWN = ({"is": name}
@@ -38,7 +38,7 @@ class SearchTest(SubjectCase):
         trace, = (self.folder / "out").glob("*.textproto")
         self.assertEqual(self.signature(buggy, trace, "--without", fault), "")
         self.assertEqual(self.signature(correct, trace, "--ignore-fingerprints"), "")
-        self.assertEqual(self.found(correct, 30), [])
+        self.assertEqual(self.found(correct, silent_runs(30)), [])
         done = self.raftproof("check-subject", correct)
         self.assertEqual(done.returncode, 0, done.stdout)
 

@@ -8,7 +8,7 @@ import shutil
 import sys
 import unittest
 
-from harness.subject.tests.case import SubjectCase, events, fake, status
+from harness.subject.tests.case import SubjectCase, events, fake, silent_runs, status
 
 KIT = pathlib.Path(__file__).parents[1] / "kits/python"
 ACKNOWLEDGEMENT = 'self.send(sender, "append_reply", ok=True, index=index)'
@@ -41,14 +41,14 @@ class LivenessTest(SubjectCase):
         source.write_text(text)
         return shlex.join([sys.executable, "-B", str(kit / "tinyraft_adapter.py")])
 
-    def found(self, command, runs):
+    def found(self, command, runs, *flags):
         done = self.raftproof(
             "run", "--subject", command, "--nodes=3", "--steps=150",
-            f"--runs={runs}", "--no-minimize", "--json")
+            f"--runs={runs}", "--no-minimize", "--json", *flags)
         return [one["signature"] for one in json.loads(done.stdout)["violations"]]
 
     def test_a_correct_subject_passes_every_kind_of_phase(self):
-        self.assertEqual(self.found(self.tinyraft(), 80), [])
+        self.assertEqual(self.found(self.tinyraft(), silent_runs(80)), [])
 
     def test_a_quorum_must_make_progress_without_the_rest(self):
         command = self.tinyraft(
@@ -57,7 +57,7 @@ class LivenessTest(SubjectCase):
         key = "progress: no_leader.votes_granted"
         trace = self.script(NODE_3_STAYS_DOWN, nodes=3)
         self.assertEqual(self.signature(command, trace), key)
-        self.assertIn(key, self.found(command, 20))
+        self.assertIn(key, self.found(command, 20, "--until-violation"))
 
     def test_a_node_must_catch_up_without_new_writes(self):
         # Only a new entry makes the leader send its log.
@@ -72,7 +72,7 @@ class LivenessTest(SubjectCase):
         key = "progress: member_behind.not_replicated.responses"
         self.assertEqual(
             self.signature(command, self.script(*lag, QUIET, nodes=3)), key)
-        self.assertIn(key, self.found(command, 80))
+        self.assertIn(key, self.found(command, 80, "--until-violation"))
 
     def test_a_transfer_is_demanded_only_with_the_capability(self):
         answer = {"is": "answer", "call": "$call", "position": 1}

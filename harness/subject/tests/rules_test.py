@@ -7,7 +7,7 @@ import shlex
 import sys
 import unittest
 
-from harness.subject.tests.case import SubjectCase, events, fake, status
+from harness.subject.tests.case import SubjectCase, events, fake, silent_runs, status
 
 KIT = pathlib.Path("harness/subject/kits/python").absolute()
 HERE = pathlib.Path(__file__).parent.absolute()
@@ -197,7 +197,7 @@ class CorrectRaftTest(SubjectCase):
         return [one["invariant"] for one in json.loads(done.stdout)["violations"]]
 
     def test_the_subject_with_switches_is_correct_without_one(self):
-        self.assertEqual(self.search_rules("", "--runs=30"), [])
+        self.assertEqual(self.search_rules("", f"--runs={silent_runs(30)}"), [])
 
     def test_a_search_finds_the_breaches_that_only_one_invariant_sees(self):
         for switch, invariant in (("applies_twice", "applied_at_most_once"),
@@ -234,7 +234,7 @@ class ThreadTest(SubjectCase):
     def test_no_cluster_is_smaller_than_the_subject_needs(self):
         command = fake({}, min_nodes=3)
         self.assert_refused(self.search(command), "needs at least 3 nodes")
-        self.raftproof("run", "--subject", command, "--runs=60", "--steps=1",
+        self.raftproof("run", "--subject", command, f"--runs={silent_runs(60)}", "--steps=1",
                        "--transcript=lines.txt")
         self.assertEqual({len(json.loads(line[2:])["voters"])
                           for line in (self.folder / "lines.txt").read_text().splitlines()

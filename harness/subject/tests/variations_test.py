@@ -8,7 +8,7 @@ import shlex
 import sys
 import unittest
 
-from harness.subject.tests.case import SubjectCase
+from harness.subject.tests.case import SubjectCase, silent_runs
 
 KIT = pathlib.Path("harness/subject/kits/python").absolute()
 VARIED = pathlib.Path(__file__).with_name("varied_tinyraft.py").absolute()
@@ -22,7 +22,8 @@ class VariationsTest(SubjectCase):
         return json.loads(done.stdout)
 
     def test_drawn_variations_pass(self):
-        report = self.report(0, "", "run", "--no-minimize", "--runs", os.environ.get("RUNS", "150"))
+        runs = str(silent_runs(150))
+        report = self.report(0, "", "run", "--no-minimize", "--runs", os.environ.get("RUNS", runs))
         self.assertGreater(report["committed"], report["runs"])
 
     def test_a_leader_may_send_before_its_fsync(self):
