@@ -40,8 +40,11 @@ done
 if [[ $is_cold && $favors_build_time ]]; then
   optimization=-O0 keeps_templates_local=1
   words+=(-O0)
-elif [[ ! $is_hot && $favors_build_time && $headers && $optimization == -O1 ]]; then
-  words+=(-mllvm -inline-threshold=25 -mllvm -inlinehint-threshold=50 -mllvm -fast-isel)
+elif [[ $favors_build_time && $headers && $optimization == -O1 ]]; then
+  # Less for the optimizer to process. Sanitizers need the markers.
+  [[ $* == *-fsanitize=* ]] || words+=(-Xclang -disable-lifetime-markers -fno-strict-aliasing)
+  [[ $is_hot ]] ||
+    words+=(-mllvm -inline-threshold=25 -mllvm -inlinehint-threshold=50 -mllvm -fast-isel)
 fi
 [[ $uses_cli11 && $optimization == -O0 ]] && headers=commands
 
