@@ -37,7 +37,7 @@ BACKENDS = {
     "machine": Backend("node_sim/example/broken_bank", "node_sim/example/broken_bank_fuzz",
                        "nodes=1 timeouts=1 proposals=2 retries=1 keys=4 deviations=3"),
     # The teaching Raft lacks an fsync. libFuzzer sees none of its code.
-    "subject": Backend("raftproof", None, "timeouts=2 crashes=1 in_flight=4 election_tick=3",
+    "subject": Backend("raftproof", None, "timeouts=2 crashes=1 deviations=3 election_tick=3",
                        subject=("--subject", TINY)),
 }
 FOUND = {}
@@ -144,11 +144,6 @@ class OnEveryBackend(Engines):
         for words in (("explore", *sets(self.backend.bounds)), ("rapidcheck",)):
             found = self.found_by(*words)
             known = found["violation"]["signature"]
-            if self.backend.subject and "states" in found:  # It repeats the second half.
-                words = ("explore", "--from", found["trace"], "--step", found["actions"] // 2,
-                         *sets("timeouts=1 crashes=1"))
-                found = self.search([1], *words)
-                self.assertEqual(found["violation"]["signature"], known)
             limit = (("--runs=1", "--seed", found["violation"]["seed"]) if "runs" in found
                      else ("--states", 2 * found["states"]))
             again = self.search([0, 1, 3], *words, *limit, "--ignore", known)

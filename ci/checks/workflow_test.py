@@ -130,7 +130,9 @@ class Host:
             # Every job clones it, and none compiles or replays anything.
             if name.endswith((".cc", ".h")) and not name.startswith(
                     ("invariants/", "raft/raw_node")) or name.startswith(
-                        ("corpus/compat/", "corpus/traces/", "corpus/histories/")):
+                        ("corpus/bugs/", "corpus/compat/", "corpus/traces/", "corpus/histories/")):
+                continue
+            if name.startswith("corpus/fuzz/") and (self.origin / name).parent.exists():
                 continue
             if (ROOT / name).is_file():
                 to = self.origin / name

@@ -12,7 +12,7 @@ import unittest
 
 from harness.campaign.program import Program
 from harness.mutation import compare, switches
-from harness.mutation.comparison import build, costs
+from harness.mutation.comparison import attribution, build, costs
 from harness.mutation.comparison.attribution import FailsWithoutMutants
 from harness.mutation.comparison.costs import Trial, Work
 from harness.mutation.comparison.search import BASELINE, Programs, Search
@@ -114,4 +114,5 @@ class CompareTest(unittest.TestCase):
 
 
 if __name__ == "__main__":
+    attribution.MINIMIZE_FOR = "0.2s"  # The switches of these mutants do nothing.
     unittest.main(argv=sys.argv[:1])

@@ -77,7 +77,8 @@ TEST(Strategies, GetSomewhereInEveryDrive) {
     for (uint64_t drive = 0; drive <= 4; ++drive) {
       uint64_t acknowledged = 0;
       uint64_t crashed = 0;
-      for (uint64_t seed = 1; seed <= 30; ++seed) {
+      for (uint64_t seed = 1; seed <= 30 && (acknowledged <= 2 || crashed <= 3);
+           ++seed) {
         const World world = Walk(row, SetupOf(drive), seed, 3000);
         acknowledged +=
             world.record.milestones.Count(Milestone::kWriteAcknowledged);

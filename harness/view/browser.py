@@ -27,7 +27,8 @@ def start_browser(scratch):
     options = webdriver.ChromeOptions()
     options.binary_location = shutil.which("chromium")
     for argument in ("--headless", "--no-sandbox", "--disable-gpu",
-                     "--disable-dev-shm-usage", "--window-size=1400,900",
+                     "--disable-dev-shm-usage", "--window-size=1400,813",
+                     "--app=data:,",  # A window without tabs and toolbar is faster to draw.
                      f"--disable-features={SLOW_FEATURES}", "--disable-extensions",
                      "--disable-site-isolation-trials",
                      f"--user-data-dir={scratch}/profile"):

@@ -22,7 +22,7 @@ CONTRAST = 4.5
 
 class ScreensTest(page_case.PageCase):
 
-    def show(self, page, size, fragment="", theme="light"):
+    def show(self, page, size, fragment=""):
         width, height = size
         command = self.browser.execute_cdp_cmd
         command("Emulation.setDeviceMetricsOverride",
@@ -30,10 +30,13 @@ class ScreensTest(page_case.PageCase):
                  "mobile": size == PHONE})
         command("Emulation.setTouchEmulationEnabled",
                 {"enabled": size != LAPTOP})
-        command("Emulation.setEmulatedMedia", {"features": [
-            {"name": "prefers-color-scheme", "value": theme}]})
+        self.set_theme("light")
         self.open(page, fragment)
         self.assertEqual(self.ask("return innerWidth"), width)
+
+    def set_theme(self, theme):
+        self.browser.execute_cdp_cmd("Emulation.setEmulatedMedia", {"features": [
+            {"name": "prefers-color-scheme", "value": theme}]})
 
     def check(self, call):
         """Asks one of the questions in screen_checks.js."""
@@ -83,15 +86,18 @@ class ScreensTest(page_case.PageCase):
             self.assertEqual(self.count(".lane"), 3)
 
     def test_texts_and_colours_stand_out(self):
-        for theme in ("light", "dark"):
-            for page, fragments in self.pages():
-                for fragment in fragments:
-                    self.show(page, LAPTOP, fragment, theme)
-                    self.press("?")  # The legend's texts, too.
+        for page, fragments in self.pages():
+            for fragment in fragments:
+                self.show(page, LAPTOP, fragment)
+                self.press("?")  # The legend's texts, too.
+                for theme in ("light", "dark"):
+                    self.set_theme(theme)
                     found = self.check(f"faintTexts({CONTRAST})")
                     with self.subTest(theme=theme, page=page.name, at=fragment):
                         self.assertGreater(found["count"], 100)
                         self.assertEqual(found["wrong"], [])
+        for theme in ("light", "dark"):
+            self.set_theme(theme)
             self.assertEqual(self.check(f"faintColours({CONTRAST})"), [], theme)
 
     def test_kinds_and_terms_are_told_without_colours(self):

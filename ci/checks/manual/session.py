@@ -64,6 +64,8 @@ class Session:
 
     def errors(self, page: Page) -> Iterator[str]:
         """Runs the page in one shell, and yields its failures."""
+        if all(block.info != self.info for block in page.blocks):
+            return
         shutil.rmtree(self.logs, ignore_errors=True)
         self.logs.mkdir()
         (self.checkout / "out").mkdir(exist_ok=True)

@@ -4,6 +4,7 @@ what they have seen, and end with the code that says what came of them."""
 import concurrent.futures
 import contextlib
 import json
+import multiprocessing
 import os
 import pathlib
 import pty
@@ -16,7 +17,7 @@ from harness.campaign import records, runs
 from harness.campaign.commands import batch
 from harness.campaign.merge import doubled
 from harness.campaign.store import Store, story_of
-from harness.campaign.tests import fake_raftproof
+from harness.campaign.tests import fake_raftproof, forked
 from harness.campaign.tests.campaign_life_test import Life
 from harness.support.case_filter import cases_in
 from harness.support.paths import ROOT
@@ -376,8 +377,10 @@ def main():
         signal.signal(signal.SIGHUP, signal.SIG_DFL)  # Even under nohup.
         tests = cases_in(globals())
         # They wait most of the time.
-        with concurrent.futures.ThreadPoolExecutor(4) as pool:
-            list(pool.map(lambda test: test(), tests))
+        forked.install()
+        with concurrent.futures.ProcessPoolExecutor(4, multiprocessing.get_context("fork")) as pool:
+            for result in [pool.submit(test) for test in tests]:
+                result.result()
     print(f"{len(tests)} claims hold")
 
 

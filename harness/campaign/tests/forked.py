@@ -11,6 +11,7 @@ import importlib
 import os
 import pathlib
 import runpy
+import signal
 import subprocess
 import sys
 import traceback
@@ -29,6 +30,8 @@ def run_campaign(words: list[str], environment: dict[str, str]) -> None:
     try:
         gc.freeze()
         os.closerange(3, os.sysconf("SC_OPEN_MAX"))
+        for number in signal.SIGPIPE, signal.SIGXFSZ:  # As a new interpreter does.
+            signal.signal(number, signal.SIG_IGN)
         os.environ.clear()
         os.environ.update(environment)
         sys.stdout, sys.stderr = open(1, "w"), open(2, "w", 1, errors="backslashreplace")

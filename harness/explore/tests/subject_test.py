@@ -84,8 +84,8 @@ class SubjectTest(ExploreCase):
                     self.sync()"""))
         self.assertEqual(self.explore(1, *words)["violation"]["invariant"], "leader_completeness")
         stored = self.write("stored.model", "crashes=1")
-        for atomic in "--set=drive=atomic", stored:
-            found = self.explore(0, atomic, *words)
+        for found in (self.explore(0, "--set=drive=atomic", *words),
+                      self.explore(3, stored, *words, "--states=100")):
             self.assertIn("writes were atomic", str(found["restrictions"]))
 
     def test_the_report_has_what_happened_and_what_was_left_out(self):

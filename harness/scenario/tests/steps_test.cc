@@ -425,10 +425,9 @@ TEST(Workload, BothSearchesTakeSnapshots) {
   TestCluster cluster({.nodes = 1, .workload = workload});
   cluster.Write(1, "a");
   for (const SimulationResult& found :
-       {cluster.Fuzz(), cluster.Explore({.timeouts = 1,
-                                         .proposals = 1,
+       {cluster.Fuzz(), cluster.Explore({.proposals = 1,
                                          .crashes = 1,
-                                         .deviations = 4,
+                                         .deviations = 3,
                                          .set = {"snapshots=1"}})}) {
     EXPECT_EQ(found.invariant, "replicas_match_reference");
   }

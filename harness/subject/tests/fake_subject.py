@@ -14,16 +14,39 @@ for the process id.
 Without rules, this is a correct cluster of one node.
 """
 
-import collections
-import json
+import _json
+import _signal as signal
 import os
-import signal
 import sys
 import time
-from collections.abc import Callable
-from typing import Any
 
-Json = dict[str, Any]
+Json = dict
+
+
+# Importing json would take half of this program's time in the tests.
+class Syntax:
+    strict = True
+    object_hook = object_pairs_hook = parse_constant = None
+    parse_int, parse_float = int, float
+
+
+SCAN = _json.make_scanner(Syntax)
+ENCODE = _json.make_encoder(
+    None, None, _json.encode_basestring_ascii, None, ": ", ", ", False, False, True)
+
+
+def loads(text):
+    return SCAN(text, 0)[0]
+
+
+def dumps(value):
+    return "".join(ENCODE(value, 0))
+
+
+class Counter(dict):
+    def __missing__(self, key):
+        return 0
+
 
 LEADER = {"role": "leader", "term": 1, "first": 1, "from": 1}
 HELLO = {"name": "fake 1", "network": "datagrams"}
@@ -43,7 +66,7 @@ def abort() -> None:
     os.abort()
 
 
-def flood(stream: int, block: bytes) -> Callable[[], None]:
+def flood(stream: int, block: bytes):
     def write_forever() -> None:
         while True:
             os.write(stream, block * 4096)
@@ -86,7 +109,7 @@ def log_much() -> None:
 
 
 # After a function that returns, the correct reply follows.
-MISBEHAVIOURS: dict[str, Callable[[], object]] = {
+MISBEHAVIOURS = {
     "behave": lambda: None,
     "hang": hang,
     "abort": abort,
@@ -107,7 +130,7 @@ MISBEHAVIOURS: dict[str, Callable[[], object]] = {
 class Fake:
     def __init__(self, rules: Json) -> None:
         self.rules = rules
-        self.counts: collections.Counter[str] = collections.Counter()
+        self.counts = Counter()
         self.commands: list[int] = []
         self.compacted = False
         self.seeds: dict[int, int] = {}
@@ -143,7 +166,7 @@ class Fake:
         keys = (f"{request['do']} {request.get('node')}", request["do"])
         key = next((key for key in keys if key in self.rules), None)
         if key is None:
-            return json.dumps(self.correct(request))
+            return dumps(self.correct(request))
         entries = self.rules[key]
         entry = entries[min(self.counts[key], len(entries) - 1)]
         self.counts[key] += 1
@@ -157,17 +180,17 @@ class Fake:
             entry = "behave" if self.seeds[request["node"]] % 10 else "abort"
         if isinstance(entry, str):
             MISBEHAVIOURS[entry]()
-            return json.dumps(self.correct(request))
-        text = json.dumps({"status": status_of(request), **entry})
+            return dumps(self.correct(request))
+        text = dumps({"status": status_of(request), **entry})
         for name, value in {**request, "pid": os.getpid()}.items():
-            text = text.replace(f'"${name}"', json.dumps(value))
+            text = text.replace(f'"${name}"', dumps(value))
         return text
 
 
 def main() -> None:
-    fake = Fake(json.loads(sys.argv[1]))
+    fake = Fake(loads(sys.argv[1]))
     for line in sys.stdin:
-        print(fake.reply(json.loads(line)), flush=True)
+        print(fake.reply(loads(line)), flush=True)
 
 
 if __name__ == "__main__":
