@@ -18,7 +18,14 @@ a failed build, 3 some files need repair by hand.
 import argparse
 import sys
 
-from ci.refreshing import generated, handwritten, models, released, seeds, versions
+from ci.refreshing import (
+    generated,
+    handwritten,
+    models,
+    released,
+    seeds,
+    versions,
+)
 from ci.refreshing.changes import Changes
 from ci.refreshing.search import cpu_seconds
 from ci.refreshing.traces import Traces

@@ -7,7 +7,13 @@ import shlex
 import sys
 import unittest
 
-from harness.subject.tests.case import SubjectCase, events, fake, silent_runs, status
+from harness.subject.tests.case import (
+    SubjectCase,
+    events,
+    fake,
+    silent_runs,
+    status,
+)
 
 HERE = pathlib.Path(__file__).absolute().parent
 ERROR, ABORT, SHUTDOWN = ({"is": name}

@@ -14,13 +14,20 @@ for the process id.
 Without rules, this is a correct cluster of one node.
 """
 
+from __future__ import annotations
+
 import _json
-import _signal as signal
+import _signal as signal  # type: ignore[import]
 import os
 import sys
 import time
 
-Json = dict
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from typing import Any
+
+    Json = dict[str, Any]
 
 
 # Importing json would take half of this program's time in the tests.
@@ -30,21 +37,21 @@ class Syntax:
     parse_int, parse_float = int, float
 
 
-SCAN = _json.make_scanner(Syntax)
+SCAN = _json.make_scanner(Syntax)  # type: ignore[arg-type]
 ENCODE = _json.make_encoder(
-    None, None, _json.encode_basestring_ascii, None, ": ", ", ", False, False, True)
+    None, str, _json.encode_basestring_ascii, None, ": ", ", ", False, False, True)
 
 
-def loads(text):
+def loads(text: str) -> Any:
     return SCAN(text, 0)[0]
 
 
-def dumps(value):
+def dumps(value: object) -> str:
     return "".join(ENCODE(value, 0))
 
 
-class Counter(dict):
-    def __missing__(self, key):
+class Counter(dict[str, int]):
+    def __missing__(self, key: str) -> int:
         return 0
 
 
@@ -66,7 +73,7 @@ def abort() -> None:
     os.abort()
 
 
-def flood(stream: int, block: bytes):
+def flood(stream: int, block: bytes) -> Callable[[], None]:
     def write_forever() -> None:
         while True:
             os.write(stream, block * 4096)
@@ -109,7 +116,7 @@ def log_much() -> None:
 
 
 # After a function that returns, the correct reply follows.
-MISBEHAVIOURS = {
+MISBEHAVIOURS: dict[str, Callable[[], object]] = {
     "behave": lambda: None,
     "hang": hang,
     "abort": abort,

@@ -8,7 +8,13 @@ import shutil
 import sys
 import unittest
 
-from harness.subject.tests.case import SubjectCase, events, fake, silent_runs, status
+from harness.subject.tests.case import (
+    SubjectCase,
+    events,
+    fake,
+    silent_runs,
+    status,
+)
 
 KIT = pathlib.Path(__file__).parents[1] / "kits/python"
 ACKNOWLEDGEMENT = 'self.send(sender, "append_reply", ok=True, index=index)'

@@ -7,7 +7,13 @@ import shlex
 import sys
 import unittest
 
-from harness.subject.tests.case import SubjectCase, events, fake, silent_runs, status
+from harness.subject.tests.case import (
+    SubjectCase,
+    events,
+    fake,
+    silent_runs,
+    status,
+)
 
 KIT = pathlib.Path("harness/subject/kits/python").absolute()
 HERE = pathlib.Path(__file__).parent.absolute()
