@@ -14,12 +14,14 @@ import tempfile
 import unittest
 
 from ci.linting import tools
+from ci.linting.command import BATCHES_TO_PRECOMPILE
 
-COPIED = ("ci/lint", "ci/setup", "ci/env.sh", "ci/run_module.sh",
+COPIED = ("ci/bazel/compiler.bzl",
+          "ci/lint", "ci/setup", "ci/env.sh", "ci/run_module.sh",
           "ci/toolchain.sh",
           "ci/__init__.py", "ci/linting/__init__.py", "ci/linting/command.py",
           "ci/linting/linters.py", "ci/linting/sources.py",
-          "ci/linting/tidy.py",
+          "ci/linting/precompiled.py", "ci/linting/tidy.py",
           "ci/linting/tools.py", "harness/support/children.py",
           ".clang-format", ".clang-tidy", ".gitignore", "ruff.toml")
 GO = 'package main\n\nimport "fmt"\n\nfunc main() { fmt.Printf("%d", 1) }\n'
@@ -106,11 +108,16 @@ class LintTest(unittest.TestCase):
                "a/using_test.cc": "namespace n {\nclass C;\n}\nusing n::C;\n"}
         good = {"a/first.cc": local("First"), "a/second.cc": local("Second"),
                 "a/good.h": "#pragma once\n\nint Good();\n"}
-        self.write(bad | good)
-        done = self.lint()
-        self.assertCountEqual(
-            re.findall(r"^failed: (.*)$", done.stdout, re.MULTILINE),
-            [f"clang-tidy {path}" for path in bad], done.stdout)
+        # With so many folders, the system headers are precompiled.
+        more = {f"{number}/good.cc": local("Good") for number in range(BATCHES_TO_PRECOMPILE)}
+        copy = {"b/copy.cc": "#include <string>\n\n"
+                             "int Size(std::string text) { return text.empty() ? 0 : 1; }\n"}
+        for bad_files, good_files in (bad, good), (bad | copy, more):
+            self.write(bad_files | good_files)
+            done = self.lint()
+            self.assertCountEqual(
+                re.findall(r"^failed: (.*)$", done.stdout, re.MULTILINE),
+                [f"clang-tidy {path}" for path in bad_files], done.stdout)
 
     def test_an_exempt_header_is_silent_even_when_included(self):
         self.write({"old/listed.h": "int  bad_name();\n",

@@ -19,9 +19,13 @@ import concurrent.futures
 import os
 import pathlib
 import sys
+import tempfile
 
 from ci.linting import linters, sources, tidy, tools
+from ci.linting.precompiled import Precompiled
 from harness.support import children
+
+BATCHES_TO_PRECOMPILE = 6  # Fewer do not repay it.
 
 
 def parse() -> argparse.Namespace:
@@ -42,12 +46,15 @@ def parse() -> argparse.Namespace:
 def run(checks: list[linters.Check], jobs: int) -> int:
     """Prints the findings of each failed check. Returns how many failed."""
     failed = 0
-    with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
+    with (tempfile.TemporaryDirectory(dir=tools.WORK) as scratch,
+          concurrent.futures.ThreadPoolExecutor(jobs) as pool):
         try:
             batches = tidy.batches([check.path for check in checks
                                     if check.linter == "clang-tidy"])
+            precompiled = (Precompiled(pathlib.Path(scratch))
+                           if len(batches) >= BATCHES_TO_PRECOMPILE else None)
             cleared = {("clang-tidy", path)
-                       for paths in pool.map(tidy.cleared, batches)
+                       for paths in pool.map(tidy.cleared, batches, [precompiled] * len(batches))
                        for path in paths}
             checks = [check for check in checks
                       if (check.linter, check.path) not in cleared]
@@ -68,11 +75,11 @@ def main() -> None:
         files, exempt = sources.select(options.paths)
         tools.install()
         checks = linters.checks_for(files)
+        print(f"files to lint: {len(files)}, exempt: {exempt}", flush=True)
+        failed = run(checks, options.jobs)
     except tools.LintError as error:
         print(f"ci/lint: {error}", file=sys.stderr)
         sys.exit(2)
-    print(f"files to lint: {len(files)}, exempt: {exempt}", flush=True)
-    failed = run(checks, options.jobs)
     print(f"{len(checks) - failed} passed, {failed} failed")
     sys.exit(1 if failed else 0)
 

@@ -11,6 +11,7 @@ import os
 import pathlib
 import re
 
+from ci.linting.precompiled import Precompiled
 from ci.linting.tools import ROOT, WORK, findings, run
 
 GENERATED = WORK / "generated"
@@ -29,7 +30,8 @@ ENTRY_POINT = re.compile(r"\bint (main|LLVMFuzzerTestOneInput)\(")
 COMPILE_ERROR = "[clang-diagnostic-error]"
 
 
-def check(path: str, headers: tuple[str, ...] = ()) -> str | None:
+def check(path: str, headers: tuple[str, ...] = (),
+          precompiled: Precompiled | None = None) -> str | None:
     """Returns the findings in `path` and `headers`. Other headers are silent.
 
     Skips a file that passed with the same text, includes and rules.
@@ -49,7 +51,8 @@ def check(path: str, headers: tuple[str, ...] = ()) -> str | None:
     names = "|".join(map(re.escape, headers))
     shown = f"(^|/)({names})$" if headers else "^$"
     found = findings(*TIDY, CHECKS, f"--header-filter={shown}", path, "--",
-                     *flags)
+                     *flags,
+                     *(precompiled.flags_for(expanded.stdout) if precompiled else ()))
     if found is None:
         PASSED.mkdir(exist_ok=True)
         marker.touch()
@@ -73,7 +76,7 @@ def text_in_batch(path: str) -> str:
                   text, flags=re.MULTILINE)
 
 
-def check_batch(paths: list[str]) -> tuple[str, set[str]]:
+def check_batch(paths: list[str], precompiled: Precompiled | None) -> tuple[str, set[str]]:
     """Returns the findings, and the files that they are in."""
     texts = [text_in_batch(path) for path in paths]
     first_lines = [1]
@@ -83,7 +86,7 @@ def check_batch(paths: list[str]) -> tuple[str, set[str]]:
     batch = BATCHES / f"{hashlib.sha256(repr(paths).encode()).hexdigest()}.cc"
     batch.write_text("".join(texts))
     found = check(str(batch),
-                  tuple(path for path in paths if path.endswith(".h")))
+                  tuple(path for path in paths if path.endswith(".h")), precompiled)
     if found is None:
         return "", set()
     named = {paths[bisect.bisect(first_lines, int(line)) - 1]
@@ -93,10 +96,10 @@ def check_batch(paths: list[str]) -> tuple[str, set[str]]:
     return found, named if named and named <= set(paths) else set(paths)
 
 
-def cleared(paths: list[str]) -> set[str]:
+def cleared(paths: list[str], precompiled: Precompiled | None) -> set[str]:
     """Returns the files that have no finding when checked together."""
-    while len(paths) > 1:
-        found, suspects = check_batch(paths)
+    while len(paths) > (0 if precompiled else 1):
+        found, suspects = check_batch(paths, precompiled)
         paths = [path for path in paths if path not in suspects]
         # After a compile error, clang-tidy may have missed code.
         if not suspects or (COMPILE_ERROR not in found and
