@@ -4,9 +4,10 @@
     ci/refresh --large    also recount the large and huge models
 
 It rewrites the golden fingerprints and their versions, the models' counts, the
-record of the released traces, the tests' seeds, the message table, and generated
-pages and lists. It searches for each stale regression trace again on its mutant,
-for a CPU minute. It names the files that need repair by hand, and deletes none.
+record of the released traces, the tests' seeds, the message table, and
+generated pages and lists. It searches for each stale regression trace again on
+its mutant, for a CPU minute. It names the files that need repair by hand, and
+deletes none.
 
 If the library violates an invariant, or a model misses a coverage goal, it
 records no behaviour. A version rises once, relative to the last commit.
