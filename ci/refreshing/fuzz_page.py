@@ -14,7 +14,7 @@ HEAD = """\
      ci/refresh -->
 
 Each target checks a property, not only the absence of crashes. [`ci/fuzz`](fuzzing.md) and
-`ci/campaign --engines` take these names. The corpus of `NAME_fuzz` is in `corpus/fuzz/NAME/`.
+`ci/campaign --engines` take these names. Each has its corpus in a folder of `corpus/fuzz/`.
 
 | Target | Package | Checks |
 |---|---|---|
