@@ -1,6 +1,7 @@
 """A slice: a process of an engine, on one core, for some seconds."""
 
 import ctypes
+import functools
 import os
 import shutil
 import signal
@@ -19,9 +20,11 @@ PR_SET_PDEATHSIG = 1
 LIBC = ctypes.CDLL(None)
 
 
-def dies_with_its_parent():
+def dies_with_its_parent(parent: int | None = None) -> None:
     """In the child: a campaign that is killed leaves nobody running."""
     LIBC.prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
+    if parent not in (None, os.getppid()):  # It was killed before this call.
+        os.kill(os.getpid(), signal.SIGKILL)
 
 
 class Slice:
@@ -44,7 +47,7 @@ class Slice:
                 stdout=said, stderr=errors, start_new_session=True,
                 cwd=engine.cwd or folder,
                 env=dict(os.environ, **engine.environment),
-                preexec_fn=dies_with_its_parent)
+                preexec_fn=functools.partial(dies_with_its_parent, os.getpid()))
 
     def seconds(self):
         return time.monotonic() - self.began

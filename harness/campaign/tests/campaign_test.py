@@ -13,7 +13,7 @@ import subprocess
 import tempfile
 import time
 
-from harness.campaign import records, runs
+from harness.campaign import records, runs, slices
 from harness.campaign.commands import batch
 from harness.campaign.merge import doubled
 from harness.campaign.store import Store, story_of
@@ -145,6 +145,12 @@ def test_what_fell_just_before_a_kill_is_found_in_its_files():
         path.unlink()  # As if the kill had come before it was noted.
     wait_for(lambda: not engines_at_work("cut"))
     expect(campaign("cut", "bad", runs=1), 1, "log_matching: of 1 and 2")
+
+
+def test_a_slice_whose_campaign_died_during_the_fork_does_not_start():
+    for parent, code in (os.getpid(), 0), (-1, -signal.SIGKILL):
+        assert subprocess.call(
+            ("true",), preexec_fn=lambda: slices.dies_with_its_parent(parent)) == code
 
 
 def test_signals_end_it_in_seconds_with_everything_kept():
