@@ -366,6 +366,10 @@ TEST_F(StateOnDisk, ARepairedMemberIsRefilledOnceItsStateIsSetAside) {
   ASSERT_EQ(Start(2), "");
   while (node(2).GetGlance().problems.refilling) std::this_thread::yield();
   EXPECT_EQ(Query(2, "hash"), hash);
+  // Until the end of the repair is stored, a restart refuses local reads again.
+  while (ReadIdentityRecord(files, disk.snapshot_directory).value().refilled ==
+         0)
+    Query(2, "size");
   ASSERT_EQ(Start(2), "");
   EXPECT_EQ(Query(2, "hash"), hash);
   const auto record =
