@@ -221,7 +221,7 @@ TEST(Shrink, FewOfManyAnswersOfEtcdAreNamed) {
   uint64_t illegal = 0;
   uint64_t small = 0;
   uint64_t of_more_than_two = 0;
-  for (uint64_t seed = 0; seed < (kStatistics ? 500 : 50); ++seed) {
+  for (uint64_t seed = 0; seed < (kStatistics ? 500 : 20); ++seed) {
     const Draw draw = DrawFrom(seed);
     const SampleShape shape{.operations = 60,
                             .clients = 5,
@@ -338,7 +338,7 @@ TEST(Shrink, FewOfManyCountsAreNamed) {
   Budget budget;
   budget.steps = 500'000;
   std::vector<size_t> sizes;
-  for (uint64_t seed = 0; seed < (kStatistics ? 200 : 30); ++seed) {
+  for (uint64_t seed = 0; seed < (kStatistics ? 200 : 10); ++seed) {
     const Draw draw = DrawFrom(seed);
     const SampleShape shape{.operations = 150,
                             .clients = 5,

@@ -76,7 +76,7 @@ class SubjectTest(ExploreCase):
         self.assertEqual((again["from_step"], again["actions"]), (4, 10))
 
     def test_a_crash_comes_between_a_reply_and_its_late_fsync(self):
-        words = (*sets("nodes=3 timeouts=2 crashes=1 in_flight=3 election_tick=3"), *self.tiny("""
+        words = (*sets("nodes=3 timeouts=2 crashes=1 deviations=3 election_tick=3"), *self.tiny("""
             state_hash = tinyraft_adapter.TinyNode.state_hash
             def transmit(self, to, message):
                 super().transmit(to, message)
