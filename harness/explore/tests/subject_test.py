@@ -76,7 +76,7 @@ class SubjectTest(ExploreCase):
         self.assertEqual((again["from_step"], again["actions"]), (4, 10))
 
     def test_a_crash_comes_between_a_reply_and_its_late_fsync(self):
-        words = (*sets("nodes=3 timeouts=2 crashes=1 deviations=3 election_tick=3"), *self.tiny("""
+        words = (*sets("nodes=3 timeouts=2 crashes=1 in_flight=3 election_tick=3"), *self.tiny("""
             state_hash = tinyraft_adapter.TinyNode.state_hash
             def transmit(self, to, message):
                 super().transmit(to, message)
@@ -84,8 +84,8 @@ class SubjectTest(ExploreCase):
                     self.sync()"""))
         self.assertEqual(self.explore(1, *words)["violation"]["invariant"], "leader_completeness")
         stored = self.write("stored.model", "crashes=1")
-        for found in (self.explore(0, "--set=drive=atomic", *words),
-                      self.explore(3, stored, *words, "--states=100")):
+        for atomic in "--set=drive=atomic", stored:
+            found = self.explore(0, atomic, *words)
             self.assertIn("writes were atomic", str(found["restrictions"]))
 
     def test_the_report_has_what_happened_and_what_was_left_out(self):
