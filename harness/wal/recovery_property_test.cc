@@ -8,6 +8,7 @@
 #include <functional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -73,9 +74,13 @@ void Interrupt(SimFileSystem& files, Random& random) {
   files.Crash(ways);
 }
 
+std::string_view WithoutFinalZeros(std::string_view bytes) {
+  return bytes.substr(0, bytes.find_last_not_of('\0') + 1);
+}
+
 void DamageFile(SimFileSystem& files, const std::string& path, Random& random) {
   std::string bytes = files.Bytes(path);
-  const size_t used = bytes.find_last_not_of('\0') + 1;
+  const size_t used = WithoutFinalZeros(bytes).size();
   const uint64_t kind = used == 0 ? 0 : random.Below(7);
   const size_t at = random.Below(std::max<size_t>(used, 1));
   if (kind == 1) bytes.resize(at);
@@ -225,16 +230,28 @@ void CollectFiles(SimFileSystem& files, const std::string& path,
     CollectFiles(files, Join(path, name), contents);
 }
 
-// A force that keeps the log in place appends to its last segment.
+// A force that keeps the log in place appends to its last segment. It first
+// moves a torn tail to a file of its own, so `used` may be in 2 parts.
+bool IsKept(std::string_view used, const std::vector<std::string>& after) {
+  const auto begins_a_file = [&](std::string_view part) {
+    return std::ranges::any_of(
+        after, [&](const std::string& kept) { return kept.starts_with(part); });
+  };
+  return begins_a_file(used) ||
+         std::ranges::any_of(after, [&](const std::string& kept) {
+           const std::string_view torn = WithoutFinalZeros(kept);
+           return used.ends_with(torn) &&
+                  begins_a_file(used.substr(0, used.size() - torn.size()));
+         });
+}
+
 void ExpectNothingDeleted(SimFileSystem& files,
                           const std::vector<std::string>& before) {
   std::vector<std::string> after;
   CollectFiles(files, "member", after);
   for (const std::string& bytes : before) {
-    const std::string used = bytes.substr(0, bytes.find_last_not_of('\0') + 1);
-    EXPECT_TRUE(std::ranges::any_of(after, [&](const std::string& kept) {
-      return kept.starts_with(used);
-    })) << "a file with unused data was deleted";
+    EXPECT_TRUE(IsKept(WithoutFinalZeros(bytes), after))
+        << "a file with unused data was deleted";
   }
 }
 
@@ -372,6 +389,14 @@ TEST(RecoveryProperty, AllThatIsRecoverableSurvives) {
   EXPECT_GT(tally.set_aside, seeds / 4);
   EXPECT_GT(tally.from_a_repair, seeds / 30);
   EXPECT_LT(tally.ambiguous, seeds / 20);
+}
+
+// The segment is truncated, and `synced` is damaged too.
+TEST(RecoveryProperty, ALostEndThatLooksTornIsKept) {
+  Tally tally;
+  Trial(5697, tally).Run(/*crashes_everywhere=*/false);
+  EXPECT_GT(tally.forces, 0);
+  EXPECT_EQ(tally.set_aside, 0);
 }
 
 }  // namespace
