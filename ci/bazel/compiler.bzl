@@ -212,24 +212,25 @@ def _quote(word):
     return "'%s'" % str(word).replace("'", "'\\''")
 
 def _precompile(ctx, compiler, is_clang):
+    """Returns the compiler with its options, for each precompiled header."""
     common = [compiler] + _COMPILE_FLAGS + _REPRODUCIBLE_FLAGS + _LANGUAGE_FLAGS
     if is_clang:
         common += ["-fpch-instantiate-templates", "-Xclang", "-fno-pch-timestamp"]
-    commands = []
+    commands = {}
+    script = ""
     for name, variants in ctx.attr.precompiled.items():
         header = "tools/%s.h" % name
         lines = [] if ctx.attr.checks_formats else ["#define FMT_CONSTEVAL"]
         lines += ["#include <%s>" % h for h in _HEADERS[name]]
         ctx.file(header, "\n".join(lines + [_COMMON_USES]))
         for number, flags in enumerate(variants):
-            commands.append(_PRECOMPILE.format(
-                command = " ".join([_quote(word) for word in common] + [flags]),
-                header = header,
-                number = number,
-            ))
-    made = ctx.execute(["bash", "-c", "".join(commands + ["wait"])])
+            command = " ".join([_quote(word) for word in common] + [flags])
+            commands["%s.h.gch/%d" % (name, number)] = command
+            script += _PRECOMPILE.format(command = command, header = header, number = number)
+    made = ctx.execute(["bash", "-c", script + "wait"])
     if made.stdout or made.return_code:
         fail("%s cannot precompile headers; run ci/setup: %s" % (compiler, made.stderr))
+    return commands
 
 def _include_directories(ctx, compiler):
     """Returns the compiler's own search path, also with links resolved."""
@@ -259,7 +260,12 @@ def _module_map(ctx, directories):
 def _compiler_impl(ctx):
     compiler = find_tool(ctx, ctx.attr.programs)
     is_clang = "clang" in compiler.basename
-    _precompile(ctx, compiler, is_clang)
+    commands = _precompile(ctx, compiler, is_clang)
+    if ctx.attr.favors_build_time:
+        ctx.template("tools/precompile.sh", ctx.attr._precompiler, {"[VARIANT]=COMMAND": " ".join([
+            "[%s]=%s" % (variant, _quote(" ".join([command] + _CLANG_FLAGS)))
+            for variant, command in commands.items()
+        ])})
     ctx.template("tools/compiler.sh", ctx.attr._wrapper, {
         "%{compiler}": _quote(compiler),
         "%{favors_build_time}": "1" if ctx.attr.favors_build_time else "",
@@ -301,7 +307,10 @@ compiler = repository_rule(
             doc = "whether fmt checks format strings while compiling",
         ),
         "checks_layering": attr.bool(),
-        "favors_build_time": attr.bool(doc = "whether only the hot files of .bazelrc get all of -O1"),
+        "favors_build_time": attr.bool(
+            doc = "whether only the hot files of .bazelrc get all of -O1, and headers of " +
+                  "the project are precompiled",
+        ),
         "flags": attr.string_list(doc = "options for compiling and linking"),
         "ignorelist": attr.label(doc = "for sanitizers; becomes tools/ignorelist.txt"),
         "local_templates_at": attr.string(
@@ -312,6 +321,7 @@ compiler = repository_rule(
             doc = "for each key of _HEADERS, the options of each variant",
         ),
         "programs": attr.string_list(doc = "the compiler's names, best first"),
+        "_precompiler": attr.label(default = "//ci/bazel:precompile.sh"),
         "_wrapper": attr.label(default = "//ci/bazel:compiler.sh"),
     },
     configure = True,

@@ -11,6 +11,8 @@ objcopy=%{objcopy}
 export GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=33554432
 GLIBC_TUNABLES+=:glibc.malloc.tcache_count=4096
 
+dependency_file=
+first_folder=
 headers=
 is_cold=
 is_hot=
@@ -18,15 +20,24 @@ keeps_templates_local=
 only_preprocesses=
 optimization=
 output=
+project_headers=()
+records_paths=
 requires_headers=
+source=
 uses_cli11=
 words=()
 for word in "$@"; do
-  [[ ${words[*]: -1} == -o ]] && output=$word
+  case ${words[*]: -1} in
+    -iquote) first_folder=${first_folder:-$word} ;;
+    -MF) dependency_file=$word ;;
+    -o) output=$word ;;
+  esac
   case $word in
-    *_test.cc | */test_generators.cc) headers=tests ;;
-    *.cc) headers=sources ;;
+    *_test.cc | */test_generators.cc) headers=tests source=$word ;;
+    *.cc) headers=sources source=$word ;;
+    *.h.precompiled) project_headers+=("$word") ;;
     -E) only_preprocesses=1 ;;
+    -g | -fcoverage-mapping) records_paths=1 ;;
     -O*) optimization=$word ;;
     # Markers from .bazelrc. A precompiled header fits only the same macros.
     -DRAFTPROOF_COLD) is_cold=1 && continue ;;
@@ -48,16 +59,49 @@ elif [[ $favors_build_time && $headers && $optimization == -O1 ]]; then
 fi
 [[ $uses_cli11 && $optimization == -O0 ]] && headers=commands
 
+# Prints the files of the project that the source includes, transitively.
+included_files() {
+  awk -F '"' -v source="$source" 'BEGIN {
+    for (queue[count = 1] = source; done < count; close(file)) {
+      for (file = queue[++done]; (getline <file) > 0;)
+        if (/^#include "/ && !seen[$2]++) print queue[++count] = $2
+    }
+  }'
+}
+
+# Prints the largest precompiled header of the project that the source includes.
+# A mutant's changed headers are in a folder before the checkout, and get none.
+project_header() {
+  local folder header included usable=()
+  [[ $first_folder == . && ${project_headers[*]} && ! $records_paths ]] || return
+  included=$'\n'$(included_files)$'\n'
+  for folder in "${project_headers[@]}"; do
+    header=${folder#*/bin/}
+    [[ $included == *$'\n'"${header%.precompiled}"$'\n'* ]] &&
+      usable+=("$folder/$headers.h.gch/0.pch")
+  done
+  ((${#usable[@]})) && header=$(ls -LS "${usable[@]}") && echo "${header%%/0.pch*}"
+}
+
+# Compiles with a precompiled header, and sets `status`. Fails if it does not fit.
+fits() {
+  local messages
+  messages=$("$compiler" "$@" "${words[@]}" 2>&1)
+  status=$?
+  ((status == 0)) ||
+    [[ $requires_headers || ! $messages =~ precompiled\ (header|file)|(PCH|AST)\ file ]] || return
+  [[ -z $messages ]] || printf '%s\n' "${messages//\/proc\/self\/cwd\//}" >&2
+}
+
 compile() {
-  local header=${0%/*}/$headers.h messages status
+  local header=${0%/*}/$headers.h project status
   if [[ -e $header && ! $only_preprocesses ]]; then
-    messages=$("$compiler" -include "$header" "${words[@]}" 2>&1)
-    status=$?
-    if ((status == 0)) ||
-      [[ $requires_headers || ! $messages =~ precompiled\ (header|file)|(PCH|AST)\ file ]]; then
-      [[ -z $messages ]] || printf '%s\n' "$messages" >&2
+    if project=$(project_header) && fits -include-pch "$project"; then
+      # Bazel knows the headers by their relative paths.
+      ((status)) || [[ ! $dependency_file ]] || sed -i 's|/proc/self/cwd/||g' "$dependency_file"
       return "$status"
     fi
+    fits -include "$header" && return "$status"
   fi
   "$compiler" "${words[@]}"
 }

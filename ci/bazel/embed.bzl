@@ -61,7 +61,7 @@ def _headers(library, workspace):
     return [
         header
         for header in library[CcInfo].compilation_context.headers.to_list()
-        if header.owner.workspace_name == workspace
+        if header.owner.workspace_name == workspace and header.extension != "pch"
     ]
 
 def _without(all, others):

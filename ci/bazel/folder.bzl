@@ -34,7 +34,8 @@ def cc_folder(
         test_deps = [],
         tests = {},
         exclude = [],
-        apart = []):
+        apart = [],
+        precompiled = None):
     """Declares rules for the C++ files that no earlier rule of the package lists.
 
     It must be the last rule of its BUILD file. Subfolders are included.
@@ -50,6 +51,7 @@ def cc_folder(
       tests: attributes of tests, by name. The default size is small.
       exclude: glob patterns of files that are not built here.
       apart: see compile_as_units.
+      precompiled: a header of the library; see cc_library.
     """
     rules = native.existing_rules().values()
     taken = _listed(rules, _KINDS + ("cc_binary",)) + exclude + ["**/*_test.cc"]
@@ -63,6 +65,7 @@ def cc_folder(
             exclude = taken + command_hdrs,
             allow_empty = True,
         ),
+        precompiled = precompiled,
         deps = deps,
     )
     deps = deps + [":" + name]

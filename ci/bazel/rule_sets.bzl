@@ -33,6 +33,7 @@ filegroup(name = "lcov_merger")
         "cc/BUILD": "",
         "cc/built_in.bzl": "".join(["built_in_%s = %s\n" % (name, name) for name in _CC_NAMES]),
         "cc/common/BUILD": "",
+        "cc/common/cc_common.bzl": _export(["cc_common"]),
         "cc/common/cc_info.bzl": _export(["CcInfo"]),
         "cc/defs.bzl": _export(_CC_NAMES) + _forward(
             "cc_binary",

@@ -10,6 +10,7 @@ See docs/contributing/build-time.md.
 
 load("@rules_cc//cc:defs.bzl", plain_cc_library = "cc_library")
 load("@rules_cc//cc/common:cc_info.bzl", "CcInfo")
+load("//ci/bazel:precompiled.bzl", "precompiled_header")
 load("//ci/bazel:test_units.bzl", "declare_test_unit")
 
 _ENABLED = "//ci/bazel:units"
@@ -61,6 +62,7 @@ def cc_library(
         deps = [],
         visibility = None,
         own_unit = False,
+        precompiled = None,
         **kwargs):
     """A cc_library whose sources join the package's unit in a unity build.
 
@@ -72,9 +74,21 @@ def cc_library(
       visibility: as in cc_library.
       own_unit: True compiles the library as a unit of its own, so that its
         users do not link the rest of the package.
+      precompiled: one of `hdrs`, which is precompiled for the library's users.
       **kwargs: any other attribute, such as `testonly`, `alwayslink` or `copts`,
         keeps the library out of the unit.
     """
+    own_deps = []
+    if precompiled and native.repository_name() == "@":  # Embedders have other toolchains.
+        precompiled_header(
+            name = name + "_precompiled",
+            hdrs = hdrs,
+            header = precompiled,
+            tags = ["manual"],
+            visibility = ["//visibility:private"],
+            deps = deps,
+        )
+        own_deps = [":%s_precompiled" % name]
     sources = [source for source in srcs if source.endswith(".cc")]
     if sources and not kwargs:
         is_command = any([source.endswith("_command.cc") for source in sources])
@@ -108,7 +122,7 @@ def cc_library(
         name = name,
         srcs = srcs,
         hdrs = hdrs,
-        deps = deps,
+        deps = deps + own_deps,
         visibility = visibility,
         **kwargs
     )

@@ -35,6 +35,7 @@ RULE_SETS = {
     "rules_cc/cc/defs.bzl": rules("cc_binary", "cc_library", "cc_test"),
     "rules_cc/cc/find_cc_toolchain.bzl": "find_cc_toolchain = None\n",
     "rules_cc/cc/common/BUILD": "",
+    "rules_cc/cc/common/cc_common.bzl": "cc_common = None\n",
     "rules_cc/cc/common/cc_info.bzl": "CcInfo = provider()\n",
     "rules_java/BUILD": "",
     "rules_python/BUILD": "",
