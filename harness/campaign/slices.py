@@ -20,10 +20,10 @@ PR_SET_PDEATHSIG = 1
 LIBC = ctypes.CDLL(None)
 
 
-def dies_with_its_parent(parent: int | None = None) -> None:
+def dies_with_its_parent(parent: int) -> None:
     """In the child: a campaign that is killed leaves nobody running."""
     LIBC.prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
-    if parent not in (None, os.getppid()):  # It was killed before this call.
+    if parent != os.getppid():  # It was killed before this call.
         os.kill(os.getpid(), signal.SIGKILL)
 
 

@@ -22,9 +22,9 @@ Output = TypeVar("Output")
 _function: Callable[[Any], Any]  # Set in each worker.
 
 
-def _start(make: Callable[[], Callable[[Any], Any]]) -> None:
+def _start(make: Callable[[], Callable[[Any], Any]], parent: int) -> None:
     global _function
-    dies_with_its_parent()
+    dies_with_its_parent(parent)
     for number in (signal.SIGINT, signal.SIGTERM):  # While the worker is idle.
         signal.signal(number, signal.SIG_DFL)
     _function = make()
@@ -55,7 +55,7 @@ def first_results(make: Callable[[], Callable[[Input], Output | None]],
     workers. Raises what the function raises, and Failed if a worker is killed.
     """
     with concurrent.futures.ProcessPoolExecutor(
-            jobs, multiprocessing.get_context("fork"), _start, (make,)) as pool:
+            jobs, multiprocessing.get_context("fork"), _start, (make, os.getpid())) as pool:
         futures = (pool.submit(_call, value) for value in inputs)
         try:
             pending = collections.deque(itertools.islice(futures, count))
