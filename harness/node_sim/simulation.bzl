@@ -50,19 +50,19 @@ def raft_simulation(name, srcs, deps = [], runs = 200, size = "medium", rapidche
         **kwargs
     )
     workload = [":%s_workload" % name, _label("simulator")]
+    main = Label("//harness/node_sim/rapidcheck") if rapidcheck else _label("program_main")
     cc_binary(
         name = name,
-        srcs = [_label("rapidcheck_main.cc" if rapidcheck else "program_main.cc")],
+        srcs = [_label("rapidcheck_main.cc")] if rapidcheck else [],
         tags = tags,
-        deps = workload + ([Label("//harness/node_sim/rapidcheck")] if rapidcheck else []),
+        deps = workload + [main],
         **kwargs
     )
     cc_test(
         name = name + "_test",
         size = size,
-        srcs = [_label("test_main.cc")],
         tags = tags,
-        deps = workload,
+        deps = workload + [_label("test_main")],
         **dict(kwargs, **of_test)
     )
 
@@ -71,10 +71,10 @@ def raft_simulation(name, srcs, deps = [], runs = 200, size = "medium", rapidche
     # Only clang has libFuzzer, so a wildcard does not build it.
     cc_binary(
         name = name + "_fuzz",
-        srcs = srcs + [_label("fuzz_main.cc")],
+        srcs = srcs,
         copts = copts + _COVERAGE + (_NO_FAKE_STACKS if "address" in sanitizers else []),
         linkopts = ["-fsanitize=fuzzer"] + sanitize,
         tags = tags + ["manual"],
-        deps = deps + [_label("simulator")],
+        deps = deps + [_label("fuzz_main"), _label("simulator")],
         **kwargs
     )
