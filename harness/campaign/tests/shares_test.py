@@ -1,6 +1,7 @@
 """The engines' shares of the time, and what a campaign reports as left out."""
 
 import argparse
+import functools
 import pathlib
 import random
 import tempfile
@@ -90,6 +91,8 @@ class AllEnginesTest(unittest.TestCase):
         """Runs it in virtual time. Returns the seconds of each engine."""
         shares, now = campaign.shares, 0
         campaign.elapsed = lambda: now
+        explorer = campaign.engines["explore"]  # It finishes no model here.
+        explorer.unfinished = functools.cache(explorer.unfinished)
         while campaign.slices or campaign.left() > 0.2:
             if len(campaign.slices) < campaign.plan.jobs and campaign.left() > 0.2:
                 lengths = campaign.slice_lengths()

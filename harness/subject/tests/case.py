@@ -10,6 +10,8 @@ import tempfile
 import unittest
 from typing import Any
 
+from harness.support.case_filter import STATISTICS
+
 FAKE = pathlib.Path(__file__).with_name("fake_subject.py").absolute()
 RAFTPROOF = os.path.abspath(os.environ["RAFTPROOF"])
 
@@ -28,7 +30,7 @@ def fake(rules: Json, **hello: object) -> str:
 
 def silent_runs(count: int) -> int:
     """The length of a search that shows that false alarms are rare."""
-    return count if "RAFTPROOF_STATISTICS" in os.environ else count // 3
+    return count if STATISTICS else count // 3
 
 
 def events(*listed: Json) -> Json:
