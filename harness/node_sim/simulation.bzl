@@ -50,19 +50,21 @@ def raft_simulation(name, srcs, deps = [], runs = 200, size = "medium", rapidche
         **kwargs
     )
     workload = [":%s_workload" % name, _label("simulator")]
+
+    # Linkers other than lld need a main function before the workload that it calls.
     main = Label("//harness/node_sim/rapidcheck") if rapidcheck else _label("program_main")
     cc_binary(
         name = name,
         srcs = [_label("rapidcheck_main.cc")] if rapidcheck else [],
         tags = tags,
-        deps = workload + [main],
+        deps = [main] + workload,
         **kwargs
     )
     cc_test(
         name = name + "_test",
         size = size,
         tags = tags,
-        deps = workload + [_label("test_main")],
+        deps = [_label("test_main")] + workload,
         **dict(kwargs, **of_test)
     )
 
@@ -75,6 +77,6 @@ def raft_simulation(name, srcs, deps = [], runs = 200, size = "medium", rapidche
         copts = copts + _COVERAGE + (_NO_FAKE_STACKS if "address" in sanitizers else []),
         linkopts = ["-fsanitize=fuzzer"] + sanitize,
         tags = tags + ["manual"],
-        deps = deps + [_label("fuzz_main"), _label("simulator")],
+        deps = [_label("fuzz_main")] + deps + [_label("simulator")],
         **kwargs
     )

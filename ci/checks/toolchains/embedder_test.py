@@ -42,6 +42,9 @@ class EmbedderTest(scratch.ScratchTest):
         self.assertIn("no violation", call(
             self.embedder, *self.bazel, "run", "--define=units=1", "//bank", "--",
             "run", "--runs=5"))
+        # Unlike lld, gold depends on the order of the libraries.
+        call(self.embedder, *self.bazel, "build", "--define=units=1", "--linkopt=-fuse-ld=gold",
+             "//bank", "//bank:bank_test")
 
     def test_raftproof_builds_and_finds_a_violation(self):
         output = call(self.embedder, *self.bazel, "run", "--define=units=1",
