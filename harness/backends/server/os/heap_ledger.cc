@@ -29,7 +29,7 @@ HeapLedger::Counting::Counting(HeapLedger& ledger) {
   [[maybe_unused]] static const int installed =
       __sanitizer_install_malloc_and_free_hooks(
           [](const volatile void* block, size_t bytes) {
-            OnAllocated(const_cast<const void*>(block), bytes);
+            OnAllocated(const_cast<void*>(block), bytes);
           },
           [](const volatile void* block) {
             OnFreed(const_cast<const void*>(block));
@@ -40,7 +40,7 @@ HeapLedger::Counting::Counting(HeapLedger& ledger) {
 
 HeapLedger::Counting::~Counting() { counting_ledger = nullptr; }
 
-void HeapLedger::OnAllocated(const void* block, size_t bytes) {
+void HeapLedger::OnAllocated(void* block, size_t bytes) {
   if (counting_ledger == nullptr) [[likely]]
     return;
   const HeapOwner* const owner = HeapOwner::OfMember();

@@ -32,8 +32,9 @@ class HeapLedger {
     const raft::PoolBypass bypass_;
   };
 
-  // For the program's allocation functions.
-  static void OnAllocated(const void* block, size_t bytes);
+  // For the program's allocation functions. gcc takes a pointer to const for a
+  // read, and would warn that a new block is uninitialized.
+  static void OnAllocated(void* block, size_t bytes);
   static void OnFreed(const void* block);
 
   uint64_t bytes(raft::NodeId member) { return totals_[member].bytes; }
