@@ -472,5 +472,26 @@ TEST_F(DiskHalvesTest, DropOlderSnapshotsKeepsOnlyTheNewest) {
   EXPECT_EQ(FileOf(newest), PathKind::kFile);
 }
 
+TEST_F(DiskHalvesTest, TwoSnapshotsAreKeptAgainAfterDropOlderSnapshots) {
+  WriteWithoutMemory(20);
+  const SnapshotPtr older = SavedSnapshot(5);
+  ASSERT_TRUE(halves_.writer.Record(halves_.view.Compact(older, 0)));
+  ASSERT_TRUE(halves_.writer.DropOlderSnapshots());
+  const SnapshotPtr newest = SavedSnapshot(10);
+  ASSERT_TRUE(halves_.writer.Record(halves_.view.Compact(newest, 0)));
+  EXPECT_EQ(FileOf(older), PathKind::kFile);
+}
+
+TEST_F(DiskHalvesTest, ASnapshotThatIsRecordedTwiceCountsOnce) {
+  WriteWithoutMemory(20);
+  const SnapshotPtr older = SavedSnapshot(5);
+  ASSERT_TRUE(halves_.writer.Record(halves_.view.Compact(older, 0)));
+  const SnapshotPtr newest = SavedSnapshot(10);
+  ASSERT_TRUE(halves_.writer.Record(halves_.view.Compact(newest, 0)));
+  ASSERT_TRUE(halves_.writer.Record(halves_.view.Compact(newest, 0)));
+  EXPECT_EQ(FileOf(older), PathKind::kFile);
+  EXPECT_EQ(FileOf(newest), PathKind::kFile);
+}
+
 }  // namespace
 }  // namespace raft::durable

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "raft/base/error.h"
@@ -84,6 +85,24 @@ TEST_F(MissingSegment, ALastSegmentThatEndsInItsHeaderIsDamaged) {
   const Result<LogReading> reading = ReadLog(files_, path_, 0);
   ASSERT_FALSE(reading);
   EXPECT_TRUE(reading.error().Text().contains("header is incomplete"));
+}
+
+TEST(LogRunTest, EntriesContinueASnapshotOfTheirOwnTerm) {
+  const std::string path = durable::Join(testing::TempDir(), "run");
+  std::filesystem::remove_all(path);
+  durable::PosixFileSystem files;
+  Log log = Log::Create(files, path, LogOptions(), {}).value();
+  ASSERT_TRUE(log.AppendSnapshot({.index = 5, .term = 2}));
+  const Entry entry = {.term = 2, .index = 6, .data = Payload("data")};
+  ASSERT_TRUE(log.Append({&entry, 1}, nullptr));
+  ASSERT_TRUE(log.Close());
+
+  std::vector<LogRun> runs;
+  ASSERT_TRUE(ForEachRun(files, path, {},
+                         [&](LogRun run) { runs.push_back(std::move(run)); }));
+  ASSERT_EQ(runs.size(), 1);
+  EXPECT_TRUE(runs[0].Continues({.term = 2, .index = 5}));
+  EXPECT_FALSE(runs[0].Continues({.term = 1, .index = 5}));
 }
 
 }  // namespace

@@ -19,5 +19,14 @@ TEST(MemoryLog, RepairsAHardStateThatIsOlderThanTheSnapshot) {
   EXPECT_EQ(log.storage().hard_state().commit, 5U);
 }
 
+TEST(MemoryLog, AnOlderSnapshotCompactsNothing) {
+  MemoryStorage storage;
+  storage.Append(EntriesOf(1, {1, 1, 1, 1, 1}));
+  MemoryLog log(std::move(storage));
+  log.Compact(SnapshotOf(5, 1), /*keep=*/4);
+  log.Compact(SnapshotOf(3, 1), /*keep=*/0);
+  EXPECT_EQ(log.view().FirstIndex(), 2U);
+}
+
 }  // namespace
 }  // namespace raft

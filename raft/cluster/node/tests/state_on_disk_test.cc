@@ -337,6 +337,22 @@ TEST_F(StateOnDisk, ARecoveryTakesTheStateAndNotTheCheckpoint) {
   EXPECT_EQ(Query(1, "hash"), hash);
 }
 
+TEST_F(StateOnDisk, ARecoveryNeedsNoIdentityFile) {
+  StartCompacted();
+  const std::string hash = Query(1, "hash");
+  members.clear();
+  ASSERT_TRUE(std::filesystem::remove(PathOf("snapshots") + "/identity"));
+  CountingFiles files(traffic);
+  Journal kept(PathOf("state"), traffic);
+  const auto forced = ForceNewCluster(
+      files,
+      {.disk = DiskOf(1), .members = TestOptions(1, 1).founders, .random = 7},
+      kept);
+  ASSERT_TRUE(forced) << forced.error().Text();
+  ASSERT_EQ(Start(1), "");
+  EXPECT_EQ(Query(1, "hash"), hash);
+}
+
 TEST_F(StateOnDisk, ARepairedMemberIsRefilledOnceItsStateIsSetAside) {
   StartCompacted();
   for (const NodeId id : {2U, 3U}) {
