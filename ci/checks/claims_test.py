@@ -7,6 +7,7 @@ claims_test.py RAFTPROOF
 import collections
 import csv
 import json
+import math
 import re
 import subprocess
 import sys
@@ -46,8 +47,12 @@ def figures(*texts):
     return collections.Counter(NUMBER.findall(flat(" ".join(map(str, texts)))))
 
 
-def percent(part, whole):
-    return f"{part / whole:.0%}"
+def share_with_interval(part, whole):
+    """The share in percent, with its 95% Wilson interval."""
+    z = 1.96
+    center = (part + z * z / 2) / (whole + z * z)
+    half = z * math.sqrt(part * (whole - part) / whole + z * z / 4) / (whole + z * z)
+    return f"{part / whole:.0%} ({center - half:.0%} to {center + half:.0%})"
 
 
 def bugs_by_origin():
@@ -98,7 +103,7 @@ class ManualTest(unittest.TestCase):
             quoting=csv.QUOTE_NONE))
         rows = table(benchmark("Random mutants"))
         del rows["Folder"]
-        counts = {name: list(map(int, row[1:6])) for name, row in rows.items()}
+        counts = {name: list(map(int, row[:5])) for name, row in rows.items()}
         for name, (search, tests, *survived) in counts.items():
             classes = collections.Counter(
                 row["class"].split(",")[0] for row in survivors
@@ -106,11 +111,12 @@ class ManualTest(unittest.TestCase):
             self.assertEqual(survived, [classes[kind] for kind in (
                 "equivalent", "slower only", "real")], name)
             counted = search + tests + classes["real"]
-            self.assertEqual(rows[name][6:], [percent(search + tests, counted),
-                                              percent(search, counted)], name)
+            self.assertEqual(rows[name][5:], [
+                share_with_interval(search + tests, counted),
+                share_with_interval(search, counted)], name)
         total = counts.pop("All")
         self.assertEqual(total, list(map(sum, zip(*counts.values()))))
-        self.assertEqual({sum(row) for row in counts.values()}, {100})
+        self.assertEqual({sum(row) for row in counts.values()}, {20})
 
     def test_the_page_of_bugs_counts_searched_and_scripted_ones(self):
         bugs = bugs_by_origin()
@@ -122,7 +128,7 @@ class ReadmeTest(unittest.TestCase):
     def test_every_figure_of_the_results_is_in_the_manual(self):
         written = {name: row[0] for name, row
                    in table(benchmark("Mutation score")).items()}
-        _, search, tests, _, _, real, score, share = table(
+        search, tests, _, _, real, score, share = table(
             benchmark("Random mutants"))["All"]
         bugs = bugs_by_origin()
         differences = {
@@ -130,7 +136,7 @@ class ReadmeTest(unittest.TestCase):
             for kind, _, text in (part.partition("\n") for part in (
                 ROOT / "docs/etcd-differences.md").read_text().split("\n## "))}
         known = figures(
-            score, share, int(search) + int(tests) + int(real),
+            score, share, "95% interval", int(search) + int(tests) + int(real),
             written["Detected within 60 s"], "60 s", written["Scored"],
             written["Scored mutants that are run with special options"],
             written["Not scored: out of the simulator's reach"], *bugs.values(),
@@ -140,7 +146,7 @@ class ReadmeTest(unittest.TestCase):
             *((name, row[1]) for name, row
               in table(benchmark("Beside other libraries")).items()
               if name.startswith("etcd/raft")),
-            re.search(r"[\d.]+ to [\d.]+ million", benchmark("Simulator"))[0])
+            re.search(r"[\d.]+ million", benchmark("Simulator"))[0])
         self.assertEqual(figures(section("README.md", "Results")), known)
 
     def test_the_time_of_the_first_build_is_in_the_manual(self):
