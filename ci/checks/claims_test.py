@@ -7,12 +7,12 @@ claims_test.py RAFTPROOF
 import collections
 import csv
 import json
-import math
 import re
 import subprocess
 import sys
 import unittest
 
+from harness.campaign.report.estimate import interval
 from harness.support.paths import ROOT
 
 NUMBER = re.compile(r"\d+(?:[,.]\d+)*")
@@ -49,10 +49,8 @@ def figures(*texts):
 
 def share_with_interval(part, whole):
     """The share in percent, with its 95% Wilson interval."""
-    z = 1.96
-    center = (part + z * z / 2) / (whole + z * z)
-    half = z * math.sqrt(part * (whole - part) / whole + z * z / 4) / (whole + z * z)
-    return f"{part / whole:.0%} ({center - half:.0%} to {center + half:.0%})"
+    low, high = interval(part, whole)
+    return f"{part / whole:.0%} ({low:.0%} to {high:.0%})"
 
 
 def bugs_by_origin():
