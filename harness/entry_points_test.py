@@ -22,14 +22,16 @@ LIBRARY = BUILT / "scenario/tests/library_entry"
 ADAPTER = shlex.join(["exec", "env", f"PYTHONPATH={ROOT}/harness/subject/kits/python",
                       sys.executable, f"{ROOT}/harness/subject/tests/switched_tinyraft.py"])
 
+# UndefinedBehaviorSanitizer stops a store to a null pointer before its signal.
+CRASH = "SEGV|store to null pointer|sanitizer error"
 # What the output must name, for the state machine and for the subject.
 BUGS = {
     "wrong": ("workload_check", "answers_are_true"),
     "snapshot": ("replicas_match_reference", "lists_never_shrink"),
     "property": ("user_property", "user_property"),
     "early": ("no_machine_failure", "ZeroDivisionError"),
-    "apply": ("SEGV", "SIGSEGV|signal 11"),
-    "start": ("SEGV", None),
+    "apply": (CRASH, "SIGSEGV|signal 11"),
+    "start": (CRASH, None),
     "loop": ("no_hang.*Counter::Apply|of CPU time|libFuzzer: timeout", "no_hang"),
     "deadlock": ("no_hang.*Counter::Apply|of sleep|libFuzzer: timeout", "no_hang"),
     "stop": ("no_hang.*~Counter|of sleep|libFuzzer: timeout", None),

@@ -2,6 +2,7 @@
 #include "harness/trace/watchdog.h"
 
 #include <gtest/gtest.h>
+#include <sys/prctl.h>
 #include <unistd.h>
 
 #include <chrono>
@@ -11,6 +12,7 @@
 #include <thread>
 
 #include "harness/action/crash/heartbeat.h"
+#include "harness/action/crash/processes.h"
 
 namespace harness {
 namespace {
@@ -87,6 +89,27 @@ TEST(WatchdogDeathTest, AllowsManyShortSleepsAndThoseOfTheHarness) {
                 Sleep(kBeyondLimit);
               }),
               testing::ExitedWithCode(0), "");
+}
+
+// The code under test waits for a process of that name.
+[[noreturn]] void WatchedWhileAChild(const char* name, void (*work)()) {
+  Watched([&](Watchdog&) {
+    const InTestedCode marker;
+    HelperProcess([&] {
+      prctl(PR_SET_NAME, name);
+      work();
+    }).Wait();
+  });
+}
+
+TEST(WatchdogDeathTest, AllowsWaitingOnlyForASymbolizerThatWorks) {
+  EXPECT_EXIT(
+      WatchedWhileAChild("llvm-symbolizer", [] { Spin(kBeyondLimit, false); }),
+      testing::ExitedWithCode(0), "");
+  EXPECT_EXIT(WatchedWhileAChild("llvm-symbolizer", [] { Sleep(60); }),
+              testing::KilledBySignal(SIGXCPU), "0.2 s of sleep");
+  EXPECT_EXIT(WatchedWhileAChild("another", [] { Spin(60, false); }),
+              testing::KilledBySignal(SIGXCPU), "0.2 s of sleep");
 }
 
 TEST(WatchdogDeathTest, ReportsACrashAndAnExitOfAnotherThread) {

@@ -26,6 +26,30 @@ std::vector<std::filesystem::path> ThreadFolders(pid_t proc_number) {
   return folders;
 }
 
+std::string StatusOf(const std::filesystem::path& folder) {
+  std::string status;
+  std::getline(std::ifstream(folder / "status"), status, '\0');
+  return status;
+}
+
+bool IsSleeping(const std::string& status) {
+  return status.contains("\nState:\tS") && status.contains("\nTracerPid:\t0");
+}
+
+// A sanitizer sleeps in the middle of its report, while a child process looks
+// up the names of the stack.
+bool HasBusySymbolizer(const std::filesystem::path& thread) {
+  std::ifstream children(thread / "children");
+  for (pid_t child = 0; children >> child;) {
+    const std::string status = StatusOf(fmt::format("/proc/{}", child));
+    const bool is_symbolizer = status.starts_with("Name:\tllvm-symbolizer\n") ||
+                               status.starts_with("Name:\taddr2line\n");
+    if (is_symbolizer && !IsSleeping(status) && !status.contains("\nState:\tZ"))
+      return true;
+  }
+  return false;
+}
+
 // No exception may reach the frames that the child has inherited.
 [[noreturn]] void RunHelper(const std::function<void()>& body) noexcept {
   body();
@@ -49,9 +73,7 @@ size_t ThreadCount() { return ThreadFolders(ProcNumber()).size(); }
 bool IsAsleep(pid_t proc_number) {
   const auto threads = ThreadFolders(proc_number);
   for (const std::filesystem::path& thread : threads) {
-    std::string status;
-    std::getline(std::ifstream(thread / "status"), status, '\0');
-    if (!status.contains("\nState:\tS") || !status.contains("\nTracerPid:\t0"))
+    if (!IsSleeping(StatusOf(thread)) || HasBusySymbolizer(thread))
       return false;
   }
   return !threads.empty();

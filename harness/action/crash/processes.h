@@ -33,7 +33,8 @@ std::shared_ptr<T> MakeProcessShared() {
 pid_t ProcNumber();
 size_t ThreadCount();
 // True if every thread of the process waits for an event or a timer. False
-// while one waits for a CPU or a disk, or is stopped, or under a debugger.
+// while one waits for a CPU, a disk or a sanitizer's symbolizer, or is stopped,
+// or under a debugger.
 bool IsAsleep(pid_t proc_number);
 
 // A forked process that ends with this object, or with the thread that made it.
