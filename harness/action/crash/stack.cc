@@ -12,6 +12,7 @@
 #include <map>
 #include <sstream>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace harness {
@@ -22,6 +23,8 @@ struct StackFrame {
   std::string place;  // FILE:LINE, with debug information.
 };
 using StackFrames = std::vector<StackFrame>;
+
+constexpr std::string_view kStandardHeaders = "/c++/";
 
 bool EndsWithAngleOperator(const std::string& name) {
   return std::ranges::any_of(
@@ -53,13 +56,13 @@ std::string BareName(std::string_view demangled) {
   return name.starts_with("::") ? name.substr(2) : name;
 }
 
-std::string Addr2Line(const std::string& file, uintptr_t offset) {
+std::string Addr2Line(const std::string& file, const std::string& offsets) {
   std::string quoted;
   for (const char c : file) quoted += c == '\'' ? "'\\''" : std::string(1, c);
   const std::string command = fmt::format(
-      "exec 2>/dev/null; set -- -f -i -C -e '{}' {:#x}; addr2line \"$@\" || "
+      "exec 2>/dev/null; set -- -a -f -i -C -e '{}' {}; addr2line \"$@\" || "
       "llvm-addr2line \"$@\"",
-      quoted, offset);
+      quoted, offsets);
   std::string text;
   // NOLINTNEXTLINE(bugprone-command-processor): the one path in it is quoted.
   if (std::FILE* const pipe = popen(command.c_str(), "re")) {
@@ -70,35 +73,79 @@ std::string Addr2Line(const std::string& file, uintptr_t offset) {
   return text;
 }
 
-// The function at `address`, and those into which it is inlined.
-StackFrames Symbolize(const char* address) {
-  Dl_info info = {};
-  void* found = nullptr;
-  const bool is_mapped = dladdr1(address, &info, &found, RTLD_DL_LINKMAP) != 0;
-  const auto* const object = static_cast<const link_map*>(found);
-  const std::string file = is_mapped ? object->l_name : "";
+// Each answer is an address, and then two lines for each function.
+std::vector<StackFrames> ParseAnswers(const std::string& text) {
+  std::vector<StackFrames> answers;
+  std::istringstream lines(text);
+  for (std::string line, place; std::getline(lines, line);) {
+    if (line.starts_with("0x")) {
+      answers.emplace_back();
+    } else if (std::getline(lines, place) && line != "??" && !answers.empty()) {
+      place = place.substr(0, place.find(" (discriminator"));
+      answers.back().push_back(
+          {BareName(line),
+           place.ends_with('?') || place.ends_with(":0") ? "" : place});
+    }
+  }
+  return answers;
+}
+
+// For each address, its function and those into which that is inlined. It is
+// empty for the system's libraries.
+using Symbols = std::map<uintptr_t, StackFrames>;
+
+// `object` is null in a static program, and for an invalid address.
+//
+// Code that is built with -gline-tables-only has qualified names only in its
+// symbol table. GNU addr2line gives such a name to the innermost inlined frame,
+// although it belongs to the outermost, and only in its first answer. So each
+// address is requested twice.
+void SymbolizeIn(const link_map* object, std::span<const uintptr_t> addresses,
+                 Symbols& symbols) {
+  const std::string file = object != nullptr ? object->l_name : "";
   for (const char* system :
        {"/libc.so", "/libstdc++", "/libgcc_s", "san.so", "linux-vdso"}) {
-    if (file.contains(system)) return {};
+    if (file.contains(system)) return;
   }
-  const uintptr_t offset =
-      reinterpret_cast<uintptr_t>(address) - (is_mapped ? object->l_addr : 0);
-  std::istringstream lines(Addr2Line(
-      file.empty() ? fmt::format("/proc/{}/exe", getpid()) : file, offset));
-  StackFrames frames;
-  for (std::string function, place;
-       std::getline(lines, function) && std::getline(lines, place);) {
-    if (function == "??") continue;
-    place = place.substr(0, place.find(" (discriminator"));
-    frames.push_back(
-        {BareName(function),
-         place.ends_with('?') || place.ends_with(":0") ? "" : place});
+  const uintptr_t base = object != nullptr ? object->l_addr : 0;
+  std::string offsets;
+  for (const uintptr_t address : addresses)
+    offsets += fmt::format(" {0:#x} {0:#x}", address - base);
+  std::vector<StackFrames> answers = ParseAnswers(Addr2Line(
+      file.empty() ? fmt::format("/proc/{}/exe", getpid()) : file, offsets));
+  answers.resize(2 * addresses.size());
+  for (size_t i = 0; i < addresses.size(); ++i) {
+    const StackFrames& first = answers[2 * i];
+    StackFrames frames = answers[(2 * i) + 1];
+    if (frames.empty() && object != nullptr) {
+      frames.push_back({fmt::format("{:#x}", addresses[i] - base),
+                        "no symbols, or no addr2line"});
+    } else if (!first.empty() && !frames.empty() &&
+               first.front().function != frames.front().function) {
+      frames.back().function = first.front().function;
+    }
+    // GNU addr2line misses some of clang's inlined frames. The function then
+    // has their line, which must not make it count as the standard library's.
+    if (!frames.empty() && frames.back().place.contains(kStandardHeaders))
+      frames.back().place.clear();
+    symbols[addresses[i]] = std::move(frames);
   }
-  if (frames.empty() && is_mapped) {
-    frames.push_back(
-        {fmt::format("{:#x}", offset), "no symbols, or no addr2line"});
+}
+
+// Adds the missing addresses. One process answers all of a file, because it
+// needs seconds to read the debug information of a large one.
+void Symbolize(std::span<const uintptr_t> addresses, Symbols& symbols) {
+  std::map<const link_map*, std::vector<uintptr_t>> missing;
+  for (const uintptr_t address : addresses) {
+    if (!symbols.try_emplace(address).second) continue;
+    Dl_info info = {};
+    void* object = nullptr;
+    // NOLINTNEXTLINE(performance-no-int-to-ptr): it is only looked up.
+    dladdr1(reinterpret_cast<void*>(address), &info, &object, RTLD_DL_LINKMAP);
+    missing[static_cast<const link_map*>(object)].push_back(address);
   }
-  return frames;
+  for (const auto& [object, its_addresses] : missing)
+    SymbolizeIn(object, its_addresses, symbols);
 }
 
 bool IsOfHarness(const StackFrame& frame) {
@@ -108,15 +155,18 @@ bool IsOfHarness(const StackFrame& frame) {
 // The frames of the tested code, the innermost first. If the harness itself has
 // failed, that is its innermost frame.
 StackFrames TestedFrames(std::span<void* const> stack) {
-  thread_local std::map<const char*, StackFrames> cache;
+  thread_local Symbols cache;
+  // A return address is behind its call; a signal's address is exact.
+  std::vector<uintptr_t> calls;
+  for (const void* const pointer : stack)
+    calls.push_back(reinterpret_cast<uintptr_t>(pointer) - 1);
+  Symbolize(calls, cache);
   StackFrames frames;
   bool after_handler = false;
   bool was_interrupted = false;
-  for (const void* const pointer : stack) {
-    // A return address is behind its call; a signal's address is exact.
-    const char* const address =
-        static_cast<const char*>(pointer) - (was_interrupted ? 0 : 1);
-    if (!cache.contains(address)) cache[address] = Symbolize(address);
+  for (const uintptr_t call : calls) {
+    const uintptr_t address = call + (was_interrupted ? 1 : 0);
+    Symbolize({&address, 1}, cache);
     was_interrupted = after_handler && cache[address].empty();
     after_handler = false;
     for (const StackFrame& frame : cache[address]) {
@@ -127,7 +177,7 @@ StackFrames TestedFrames(std::span<void* const> stack) {
       } else if (IsOfHarness(frame)) {
         return frames.empty() ? StackFrames{frame} : frames;
       } else if (!name.starts_with("std::") && !name.starts_with("__") &&
-                 !frame.place.contains("/c++/")) {
+                 !frame.place.contains(kStandardHeaders)) {
         frames.push_back(frame);
       }
     }
