@@ -94,6 +94,13 @@ class ThreadedGo(unittest.TestCase):
             {bug: f"BUG={bug} {self.adapter}" for bug in BUGS}, SEED)
         self.assertEqual([bug for bug in BUGS if not results[bug].signature], [])
 
+    def test_an_unknown_bug_is_refused(self):
+        done = subprocess.run((ROOT / "ci/raftproof", "run", "--subject", f"BUG=old_replies {self.lab}",
+                               "--runs=1", "--out", self.folder),
+                              text=True, capture_output=True, check=False)
+        self.assertEqual(done.returncode, 2, done.stdout)
+        self.assertIn('unknown BUG "old_replies"', done.stderr)
+
     def test_a_stall_shows_the_stacks(self):
         story = self.story(f"BUG=apply_under_lock {self.lab}")
         self.assertRegex(story, r"waits to send in .*runApplier \(raft.go:\d+\)")

@@ -5,6 +5,7 @@ package raft
 import (
 	"bytes"
 	"encoding/gob"
+	"fmt"
 	"os"
 	"sync"
 	"time"
@@ -18,6 +19,15 @@ var (
 	readsTermAgain      = os.Getenv("BUG") == "term_after_unlock"
 	appliesUnderLock    = os.Getenv("BUG") == "apply_under_lock"
 )
+
+// A misspelt name would otherwise pass as a bug that no search finds.
+func init() {
+	known := usesOldReply || forgetsVote || installsOldSnapshot || readsTermAgain || appliesUnderLock
+	if name := os.Getenv("BUG"); name != "" && !known {
+		fmt.Fprintf(os.Stderr, "unknown BUG %q; raft/raft.go lists the names\n", name)
+		os.Exit(2)
+	}
+}
 
 // Config is a node's environment.
 type Config struct {
