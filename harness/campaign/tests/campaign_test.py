@@ -112,6 +112,11 @@ def has_slice(journal):
                for line in records.read_journal(journal)[0])
 
 
+def in_start_order(store):
+    """The names of campaigns that start in the same second sort randomly."""
+    return sorted(store.runs().values(), key=lambda run: run["began"])
+
+
 def test_a_campaign_that_is_killed_twice_loses_nothing_and_repeats_nothing():
     work = FOLDER / "killed/work"
     for _ in range(2):
@@ -125,12 +130,12 @@ def test_a_campaign_that_is_killed_twice_loses_nothing_and_repeats_nothing():
     expect(campaign("killed", "bad", "--seed", "5"), 1,
            "recovered the results of killed campaign")
     store = Store(FOLDER / "killed")
-    done = store.runs()
-    assert [run["how"] for run in done.values()] == [
+    done = in_start_order(store)
+    assert [run["how"] for run in done] == [
         runs.UNFINISHED, runs.UNFINISHED, runs.DONE], done
-    assert all(runs.total(run, "runs") for run in done.values()), done
+    assert all(runs.total(run, "runs") for run in done), done
     assert not list(doubled(store)) and not any(
-        run["twice"] for run in done.values()), done
+        run["twice"] for run in done), done
     assert len(store.falls()) == 1
     assert not list(work.glob("*/journal"))
 
@@ -181,7 +186,7 @@ def test_what_an_ended_campaign_had_no_time_for_is_done_by_the_next():
         shortest = store.exhibits(name)[0]
         assert shortest.name.startswith("00000002-"), shortest
         assert story_of(shortest).exists()
-        (_, run), _ = sorted(store.runs().items())
+        run, _ = in_start_order(store)
         seeds = [int(line)
                  for path in store.path.glob("incubating/schedule_fuzz/*")
                  for line in path.read_text().splitlines()]
