@@ -48,6 +48,12 @@ actions { verb: RUN option: 7 }
 
 class ViewTest(page_case.PageCase):
 
+    def wait_for_address(self, fragment):
+        from selenium.webdriver.support.wait import WebDriverWait
+        WebDriverWait(self.browser, 60, poll_frequency=0.05).until(
+            lambda browser: browser.current_url.endswith(fragment),
+            f"the address does not end in {fragment}")
+
     def test_keys_step(self):
         from selenium.webdriver.common.keys import Keys
         self.open(self.short)
@@ -78,6 +84,17 @@ class ViewTest(page_case.PageCase):
     def test_the_address_chooses(self):
         self.open(self.short, "#7")
         self.assertEqual(self.chosen(), 7)
+
+    def test_the_address_follows_a_held_key(self):
+        self.open(self.long, "#0")
+        # Chromium ignores all but 200 changes of the address in 10 seconds.
+        self.ask("""
+            for (let i = 0; i < 250; ++i) {
+              document.body.dispatchEvent(
+                  new KeyboardEvent('keydown', {key: 'j', bubbles: true}));
+            }""")
+        self.assertEqual(self.chosen(), 250)
+        self.wait_for_address("#250")
 
     def test_a_stored_fall_is_shown_as_stored(self):
         self.open(self.short)
@@ -163,7 +180,7 @@ class ViewTest(page_case.PageCase):
         self.assertEqual(self.count(".row.bad"), 1)
         self.press("k", "k", "j")
         number = self.one("#panel h2").text.split()[1]
-        self.assertTrue(self.browser.current_url.endswith(f"#{number}"))
+        self.wait_for_address(f"#{number}")
         self.open(self.settle, "#18.1")
         self.assertEqual(self.one(".row.chosen .number").text, "18.1")
         self.assertRegex(self.one("#story").text, r"^Round 7\d\d: .* campaigns in")

@@ -200,7 +200,6 @@ class ScreensTest(page_case.PageCase):
                     step => step && frames.steps[step].touched.some(
                         id => shownIndexes(step).some(
                             index => writes(step, id, index))));
-                // The browser counts how often the address changes.
                 const every = Math.ceil(steps.length / 40);
                 for (const step of steps.filter((_, i) => i % every === 0)) {
                   choose(step);

@@ -13,6 +13,21 @@ function redraw() {
   });
 }
 
+// Browsers refuse frequent changes of the address. Safari's limit can be as low
+// as 100 in 30 seconds, which a held key or the player would exceed.
+const ADDRESS_INTERVAL_MS = 400;
+let addressTimer = null;
+
+function updateAddress() {
+  if (addressTimer !== null) return;
+  const step = state.chosen;
+  history.replaceState(null, '', `#${numberOf(step)}`);
+  addressTimer = setTimeout(() => {
+    addressTimer = null;
+    if (state.chosen !== step) updateAddress();
+  }, ADDRESS_INTERVAL_MS);
+}
+
 function choose(step) {
   state.chosen = Math.max(0, Math.min(last, step));
   const top = rowTop(state.chosen);
@@ -29,7 +44,7 @@ function choose(step) {
   showFound();
   showPlayer();
   redraw();
-  history.replaceState(null, '', `#${numberOf(state.chosen)}`);
+  updateAddress();
 }
 
 // An address that ends in #12 opens at step 12; others where something fell.
