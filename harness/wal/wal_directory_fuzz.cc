@@ -22,7 +22,6 @@
 #include "raft/cluster/node/recovery.h"
 #include "raft/durable/crc32c.h"
 #include "raft/durable/file_system/paths.h"
-#include "raft/durable/snapshots/snapshot_file.h"
 #include "raft/durable/wal/log.h"
 #include "raft/durable/wal/segment_name.h"
 #include "raft/durable/wal/synced_file.h"
@@ -74,8 +73,9 @@ std::string PathOf(const FileHead& head) {
     case kIdentityToSeal:
       return raft::IdentityPath(kSnapshots);
     case kSnapshot:
-      return Join(kSnapshots,
-                  raft::durable::SnapshotFileName({head.sequence, head.index}));
+      // SnapshotFileName rejects index 0, but a directory can hold that name.
+      return Join(kSnapshots, fmt::format("{:016x}-{:016x}.snap", head.sequence,
+                                          head.index));
     default:
       return Join(kLog, NameOf(head));
   }
