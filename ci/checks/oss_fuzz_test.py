@@ -3,6 +3,7 @@ only the build output, libc and the dynamic loader.
 
     oss_fuzz_test.py [--sanitizers A,B] [TARGET...]
 
+Failing inputs are kept in out/failed-tests/oss-fuzz.
 The last line is `N passed, N failed`.
 """
 
@@ -11,6 +12,7 @@ import concurrent.futures
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -18,6 +20,7 @@ import zipfile
 
 from harness.campaign.engines.fuzzers import flags_of
 from harness.support import fuzz_coverage, oss_fuzz
+from harness.support.paths import ROOT
 
 # What glibc consists of.
 LIBC = re.compile(r"(?:lib(?:c|m|dl|rt|pthread|resolv)\.so\.\d|ld-linux.*)")
@@ -26,6 +29,7 @@ RUNS = 2000
 SECONDS = 20
 GOALS = "__libfuzzer_extra_counters"  # The coverage goals that a run reached.
 COUNTERS = {"coverage": "__llvm_prf_cnts"}  # Others: __sancov_cntrs.
+KEPT = ROOT / "out/failed-tests/oss-fuzz"
 
 
 class Wrong(Exception):
@@ -48,6 +52,13 @@ def libraries(binary):
     return paths
 
 
+def artifacts_of(binary: pathlib.Path) -> pathlib.Path:
+    """Returns the folder in which libFuzzer writes the failing inputs."""
+    folder = binary.with_name(f"{binary.name}_artifacts")
+    folder.mkdir(exist_ok=True)
+    return folder
+
+
 def alone(out, binary, *words):
     """Runs it in a namespace that holds nothing else."""
     bound = [word for path in libraries(binary)
@@ -55,8 +66,9 @@ def alone(out, binary, *words):
     return output_of(
         "bwrap", "--unshare-all", "--die-with-parent", "--ro-bind", out, "/out",
         *bound, "--proc", "/proc", "--dev", "/dev", "--tmpfs", "/tmp",
+        "--bind", artifacts_of(binary), "/artifacts",
         "--setenv", "UBSAN_OPTIONS", "silence_unsigned_overflow=1", "--",
-        f"/out/{binary.name}", "--", *words)
+        f"/out/{binary.name}", "--", "-artifact_prefix=/artifacts/", *words)
 
 
 def companions(name):
@@ -97,7 +109,7 @@ def check(out, name, sanitizer):
                  f"-max_total_time={SECONDS}", "-timeout=60", *words,
                  f"/out/{seeds.name}")
     if done.returncode:
-        raise Wrong(f"exit code {done.returncode}:\n{done.stdout[-3000:]}")
+        raise Wrong(fuzz_coverage.failure_report(done.returncode, done.stdout))
     for said in (f"{count} files found in /out/{seeds.name}",
                  *(["Dictionary: "] if words else [])):
         if said not in done.stdout:
@@ -123,6 +135,10 @@ def passes(out: pathlib.Path, name: str, sanitizer: str) -> bool:
         check(out, name, sanitizer)
     except Wrong as wrong:
         print(f"{sanitizer}: {name}: {wrong}", flush=True)
+        for path in artifacts_of(out / name).iterdir():
+            KEPT.mkdir(parents=True, exist_ok=True)
+            kept = shutil.copy(path, KEPT / f"{name}-{path.name}")
+            print(f"{sanitizer}: {name}: the input is {kept}", flush=True)
         return False
     print(f"{sanitizer}: {name} runs", flush=True)
     return True

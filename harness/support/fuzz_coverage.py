@@ -10,6 +10,7 @@ from collections.abc import Callable
 LOADED = re.compile(r"^INFO: Loaded \d+ modules +\([1-9]\d* inline 8-bit", re.M)
 EDGES = re.compile(r"^#\d+\b.* cov: ([1-9]\d*) ", re.M)
 STARTED = re.compile(r"^#\d+\s+INITED\b", re.M)
+PROGRESS = re.compile(r"^(?:#\d+\t|\tNEW_FUNC).*\n", re.M)
 NO_COVERAGE = "libFuzzer reports no edge coverage"
 # Most targets pass in the first round.
 ROUNDS = (100, 5_000, 500_000)
@@ -27,12 +28,17 @@ def lacks_coverage(code: int, output: str) -> bool:
     return finished_loading and not EDGES.search(output)
 
 
+def failure_report(code: int, output: str) -> str:
+    """Returns the exit code and all output after the last progress line."""
+    return f"exit code {code}:\n{PROGRESS.split(output)[-1]}"
+
+
 def check_growth(run: Run) -> tuple[bool, str]:
     """Returns whether coverage grows from an empty corpus, and the evidence."""
     for runs in ROUNDS:
         code, output = run("-seed=1", f"-runs={runs}")
         if code != 0:
-            return False, f"exit code {code}:\n{output[-3000:]}"
+            return False, failure_report(code, output)
         if not LOADED.search(output):
             return False, "libFuzzer loaded no edge counters"
         edges = [int(count) for count in EDGES.findall(output)]

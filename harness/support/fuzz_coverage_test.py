@@ -43,6 +43,13 @@ class GrowthTest(unittest.TestCase):
         self.assertFalse(passed)
         self.assertIn("exit code 77", evidence)
 
+    def test_a_long_stack_does_not_hide_the_cause_of_a_crash(self):
+        report = "  what():  the cause\n" + "    #1 0x55f0 in Function\n" * 500
+        self.assertEqual(
+            check(LOADED + INITED + report, code=77),
+            (False, f"exit code 77:\n{report}"),
+        )
+
     def test_a_slow_target_gets_more_runs(self):
         def run(*flags):
             return 0, LOADED + INITED + (FLAT if "-runs=100" in flags else GROWN)
