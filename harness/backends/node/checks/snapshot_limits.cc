@@ -17,8 +17,9 @@ void SnapshotLimits::CheckRound(raft::Index applied, raft::Index loaded) {
   const raft::Glance glance = process_.node().GetGlance();
   const raft::Index before = std::exchange(snapshot_, glance.snapshot);
   const raft::Index first_before = std::exchange(first_, glance.first);
-  const bool led =
-      std::exchange(leads_, glance.soft_state.role == raft::Role::kLeader);
+  // A node can win an election, compact and step down within one round.
+  const bool led = std::exchange(sent_as_leader_, false) || leads_;
+  leads_ = glance.soft_state.role == raft::Role::kLeader;
   lacked_space_ |= disk_.is_limited();
   if (snapshot_ == before) return;
   if (snapshot_ < before) {
@@ -131,6 +132,9 @@ void SnapshotLimits::CheckKeptBytes(const Compaction& compaction,
 }
 
 void SnapshotLimits::CheckSent(const raft::Message& message) {
+  const bool is_snapshot = message.type == raft::MessageType::kSnap;
+  sent_as_leader_ |= is_snapshot || message.type == raft::MessageType::kApp;
+  if (!is_snapshot) return;
   const auto chunk = raft::ChunkIn(message);
   const uint64_t bytes =
       chunk ? chunk->bytes.size() : message.snapshot->data.size();

@@ -30,7 +30,7 @@ class SnapshotLimits {
   // After a round of the loop. `applied` is the core's applied index before it,
   // and `loaded` the index of the last snapshot from the disk or from a leader.
   void CheckRound(raft::Index applied, raft::Index loaded);
-  // The node has handed a MsgSnap to its transport.
+  // The node has handed a message to its transport.
   void CheckSent(const raft::Message& message);
 
   // The index of the newest snapshot at the last CheckRound.
@@ -62,6 +62,7 @@ class SnapshotLimits {
   raft::Index snapshot_ = 0;
   raft::Index first_ = 0;
   bool leads_ = false;
+  bool sent_as_leader_ = false;  // Since the last round.
   bool has_compacted_ = false;
   bool lacked_space_ = false;  // The disk has been limited since the start.
 };
