@@ -180,6 +180,22 @@ def write_unfinished_repair(server: pathlib.Path, fixture: pathlib.Path,
     shutil.copytree(member, folder, ignore=shutil.ignore_patterns("reserve"))
 
 
+def write_forced(server: pathlib.Path, fixture: pathlib.Path, scratch: pathlib.Path,
+                 folder: pathlib.Path) -> None:
+    """Writes member 2 of `fixture`, forced after damage to its older snapshot."""
+    with open_copy(server, fixture, scratch, raftexample=False) as cluster:
+        member = scratch / "kv-2"
+        min(member.glob("snap/*.snap")).write_bytes(b"damage" * 100)
+        min(member.glob("log/*.wal")).write_bytes(b"damage" * 100)
+        cluster.launch(2, "--force-new-cluster")
+        put(cluster, b"/-/kv/forced", b"value")
+        contents = {"pairs": cluster.pairs(2), "identity": identity(cluster, 2)}
+        require(cluster.stop(2) == 0, "the forced member did not stop cleanly")
+    require(any(member.glob("snap/forced-*")), "the force set nothing aside")
+    shutil.copytree(member, folder / member.name, ignore=shutil.ignore_patterns("reserve"))
+    (folder / "contents.json").write_text(json.dumps(contents, indent=1) + "\n")
+
+
 def stored_terms(member: pathlib.Path) -> list[int]:
     """The term bound, the term floor and the repair's phase in its identity file."""
     line = (member / "snap/identity").read_text().partition("\nterms-1 ")[2]

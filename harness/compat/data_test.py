@@ -152,6 +152,37 @@ class Release060Test(Release040Test):
                               for file in member.glob(f"snap/damaged-*/*/{pattern}")}, before)
 
 
+class Release070Test(Release040Test):
+    release = "0.7.0"
+
+    def test_the_stored_voters_decide_whether_a_repair_is_safe(self):
+        member = self.scratch / "data/kv-2"
+        self.assertRegex((member / "snap/identity").read_text(), r"\nvoters-1 \w+ 2 3 4\n")
+        for file in member.glob("*/*-*"):  # Only the identity file names the voters.
+            file.write_bytes(b"damage" * 100)
+        self.cluster.launch(2, "--repair")
+        for other in (3, 4):
+            self.cluster.launch(other)
+        self.expect_contents(2)
+
+    def test_a_forced_member_keeps_its_ids_its_pairs_and_its_old_files(self):
+        stored = FIXTURES[self.release] / "forced"
+        contents = json.loads((stored / "contents.json").read_text())
+        with data_directories.open_copy(under_test().path("kv_server"), stored,
+                                        self.scratch / "forced", False) as cluster:
+            for flags in (("--force-new-cluster",), ()):  # A leftover flag forces nothing.
+                cluster.launch(2, *flags)
+                cluster.catch_up(2)
+                self.assertEqual(cluster.pairs(2), contents["pairs"])
+                self.assertEqual(data_directories.identity(cluster, 2), contents["identity"])
+                self.assertEqual(cluster.stop(2), 0)
+        aside = [file for file in stored.glob("kv-2/snap/forced-*/**/*") if file.is_file()]
+        self.assertTrue(aside)
+        for file in aside:
+            self.assertEqual((self.scratch / "forced" / file.relative_to(stored)).read_bytes(),
+                             file.read_bytes())
+
+
 if __name__ == "__main__":
     namespace.enter()
     unittest.main()

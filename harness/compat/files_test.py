@@ -13,12 +13,13 @@ from harness.compat.generate import (
     CAMPAIGN_OPTIONS,
     COUNTER_OPTIONS,
     GUIDED_OPTIONS,
+    SHARDS,
 )
 from harness.compat.programs import under_test
 from harness.compat.releases import FIXTURES
 from harness.support.paths import ROOT
 
-V3, V4, V5, V6 = (FIXTURES[f"0.{minor}.0"] for minor in (3, 4, 5, 6))
+V3, V4, V5, V6, V7 = (FIXTURES[f"0.{minor}.0"] for minor in (3, 4, 5, 6, 7))
 
 # Larger models are parsed and started, but not explored to the end.
 STATES_MAX = 80_000
@@ -104,6 +105,14 @@ class FilesTest(unittest.TestCase):
             rows = campaign_store.report(self.programs, store)["falls"]
             self.assertEqual({row["state"] for row in rows}, {"known"})
 
+    def test_a_store_of_shards_is_one_campaign(self):
+        store, fixture = self.scratch / "store", V7 / "sharded_campaign"
+        campaign_store.unpack(fixture, store)
+        self.assertEqual(campaign_store.summary(self.programs, store),
+                         json.loads((fixture / "summary.json").read_text()))
+        report = campaign_store.report(self.programs, store)
+        self.assertEqual((report["verdict"], len(report["night"])), ("green", SHARDS))
+
     def test_the_public_label_beyond_has_its_trace(self):
         trace = self.programs.path("second_change_does_not_show_the_first.textproto")
         self.assertFalse(json.loads(self.raftproof(0, "replay", trace, "--json").stdout)
@@ -111,7 +120,7 @@ class FilesTest(unittest.TestCase):
 
     def test_logs_are_intact(self):
         for folder in (V3 / "data", V3 / "data_raftexample", V4 / "data", V5 / "data",
-                       V6 / "data"):
+                       V6 / "data", V7 / "data"):
             done = self.raftproof(0, "wal", folder, "--json")
             logs = [json.loads(line) for line in done.stdout.splitlines()]
             self.assertEqual([(log["verdict"], log["unread"]) for log in logs],

@@ -5,7 +5,7 @@
 CHECKOUT is a git checkout of a release in releases.py. PROGRAMS is a folder with
 its kv_server, kv, raftproof and *_archive.headers, and from 0.4.0 on with bank and
 broken_bank of //harness/node_sim/example. Release 0.5.0 also needs the embedder of
-corpus/compat/0.5.0/examples, and 0.6.0 also raftproof_server and the
+corpus/compat/0.5.0/examples, and later ones also raftproof_server and the
 throwing_counter of corpus/compat/0.6.0/examples. OUT must not exist.
 
 A release gets only the fixtures that the earlier ones lack.
@@ -62,6 +62,15 @@ FAULT_TRACES = {
     "server_faults": "old_transfer_drops_its_successor",
     "server_clients": "web_response_write_has_no_timeout",
 }
+# The same for release 0.7.0.
+NAMED_FAULT_TRACES = {
+    "node_faults": "ignores_a_vote_of_its_term_after_a_restart",
+    "node_preemption": "apply_thread_is_resumed_before_the_release",
+    "server_faults": "old_transfer_drops_its_successor",
+    "server_soak": "requests_leak_100_bytes",
+}
+SHARDS = 3
+SHARD_OPTIONS = ("--engines", "swarm,node", "--runs", "10", "--set=nodes=3")
 # The key of a coverage goal, such as `.counters.leader elected number`. Which
 # goals a report lists is a result; `explain --json` has their names.
 GOAL_KEY = re.compile(r"key \S*(\.settled| (?!(object|array|string|boolean|number)$))")
@@ -101,13 +110,21 @@ def write_violation(programs: Programs, scratch: pathlib.Path,
         shutil.copy(trace, stem.with_name(stem.name + "".join(trace.suffixes)))
 
 
+def run_campaign(programs: Programs, scratch: pathlib.Path, store: str, *options: Word,
+                 code: int = 1, program: str = "raftproof") -> None:
+    # The store records the command line, so the paths are relative.
+    programs.expect(code, "ci/campaign", "--program", program, "--store", store,
+                    "--seed", 1, "--jobs", 1, "--steps", 300, *options, cwd=scratch)
+
+
 def write_campaign(programs: Programs, scratch: pathlib.Path,
                    folder: pathlib.Path, *options: Word, code: int = 1,
                    program: str = "raftproof") -> None:
-    # The store records the command line, so the paths are relative.
-    programs.expect(code, "ci/campaign", "--program", program, "--store",
-                    folder.name, "--seed", 1, "--jobs", 1, "--steps", 300,
-                    *options, cwd=scratch)
+    run_campaign(programs, scratch, folder.name, *options, code=code, program=program)
+    pack_store(programs, scratch, folder)
+
+
+def pack_store(programs: Programs, scratch: pathlib.Path, folder: pathlib.Path) -> None:
     store = scratch / folder.name
     shutil.rmtree(store / "work")
     refuse_local_paths(store, programs, scratch)
@@ -143,6 +160,13 @@ def copy_examples(programs: Programs, folder: pathlib.Path,
     for path in paths:
         (folder / path).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(programs.checkout / path, folder / path)
+
+
+def copy_traces(programs: Programs, out: pathlib.Path, sources: dict[str, str]) -> None:
+    for name, source in sources.items():
+        trace = programs.checkout / f"corpus/traces/{source}.textproto"
+        programs.expect(0, "raftproof", "replay", trace)
+        shutil.copy(trace, out / f"traces/{name}.textproto")
 
 
 def write_interface(programs: Programs, scratch: pathlib.Path,
@@ -208,10 +232,7 @@ def write_0_6_0(programs: Programs, scratch: pathlib.Path, out: pathlib.Path) ->
     data_directories.write_unfinished_repair(programs.path("kv_server"), out / "data",
                                              scratch / "repair", out / "repairing")
     write_violation(programs, scratch, out / "traces/bank", "broken_bank", "--nodes", 3)
-    for name, source in FAULT_TRACES.items():
-        trace = programs.checkout / f"corpus/traces/{source}.textproto"
-        programs.expect(0, "raftproof", "replay", trace)
-        shutil.copy(trace, out / f"traces/{name}.textproto")
+    copy_traces(programs, out, FAULT_TRACES)
     (scratch / "throwing_counter").symlink_to(programs.path("throwing_counter"))
     folder = out / "counter_campaign"
     write_campaign(programs, scratch, folder, *COUNTER_OPTIONS, program="throwing_counter")
@@ -220,8 +241,22 @@ def write_0_6_0(programs: Programs, scratch: pathlib.Path, out: pathlib.Path) ->
         (folder / f"acknowledged_{key}s.txt").write_text("".join(f"{row[key]}\n" for row in rows))
 
 
+def write_0_7_0(programs: Programs, scratch: pathlib.Path, out: pathlib.Path) -> None:
+    data_directories.write_forced(programs.path("kv_server"), out / "data",
+                                  scratch / "force", out / "forced")
+    write_violation(programs, scratch, out / "traces/counter", "throwing_counter")
+    require("calls_only" in (out / "traces/counter.min.textproto").read_text(),
+            "the counter's trace has a cluster")
+    copy_traces(programs, out, NAMED_FAULT_TRACES)
+    stores = [f"shard{number}" for number in range(1, SHARDS + 1)]
+    for number, store in enumerate(stores, 1):
+        run_campaign(programs, scratch, store, *SHARD_OPTIONS, f"--shard={number}/{SHARDS}", code=0)
+    programs.expect(0, "ci/campaign", "merge", "--store", "sharded_campaign", *stores, cwd=scratch)
+    pack_store(programs, scratch, out / "sharded_campaign")
+
+
 WRITERS = {"0.3.0": write_0_3_0, "0.4.0": write_0_4_0, "0.5.0": write_0_5_0,
-           "0.6.0": write_0_6_0}
+           "0.6.0": write_0_6_0, "0.7.0": write_0_7_0}
 
 
 def generate(programs: Programs, scratch: pathlib.Path, out: pathlib.Path,

@@ -243,5 +243,23 @@ ci/nightly --only nightly,weekly --list
     kv_calls=(),
 )
 
+RELEASE_0_7_0 = Table(
+    subcommands={},
+    plain_commands=(),
+    calls=f"""
+raftproof run --set drive=server --set phase=soak --runs 1 --steps 10 --json
+raftproof replay 0.7.0/traces/node_preemption.textproto --json
+raftproof replay 0.7.0/traces/server_faults.textproto --json
+raftproof explain power_cut
+raftproof wal verify 0.7.0/forced --json
+throwing_counter replay 0.7.0/traces/counter.min.textproto --json
+bank run --no-calls-first {SHORT} --json
+ci/campaign --program raftproof --store half {SMALL} --runs 2 --shard 1/2 --json
+ci/campaign report --program raftproof --store half --out shard_report
+""",
+    requests=(),
+    kv_calls=(),
+)
+
 TABLES = {"0.3.0": RELEASE_0_3_0, "0.4.0": RELEASE_0_4_0, "0.5.0": RELEASE_0_5_0,
-          "0.6.0": RELEASE_0_6_0}
+          "0.6.0": RELEASE_0_6_0, "0.7.0": RELEASE_0_7_0}

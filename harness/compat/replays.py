@@ -37,7 +37,7 @@ def replay(programs: Programs, folder: pathlib.Path, name: str, *options: str) -
     if backend == "subject":
         options += ("--subject", subjects.command("stalling" if "campaign" in name else "tinyraft"))
     program = ("broken_bank" if "/bank." in name else
-               "throwing_counter" if "/counter_campaign/" in name else "raftproof")
+               "throwing_counter" if "/counter" in name else "raftproof")
     done = programs.run(program, "replay", name, "--json", *options, cwd=folder)
     if done.returncode not in (0, 1, 3):
         raise AssertionError(f"{name}: exit code {done.returncode}: {done.stderr}")
