@@ -104,6 +104,7 @@ class Explorer {
     record.milestones = result_.milestones;
     for (const auto& expander : expanders_) {
       const std::vector<uint64_t>& held = expander->stepper().held();
+      record.histories += expander->stepper().histories();
       record.undecided += expander->stepper().undecided();
       record.held.resize(std::max(record.held.size(), held.size()));
       for (size_t i = 0; i < held.size(); ++i) record.held[i] += held[i];

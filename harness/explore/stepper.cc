@@ -351,6 +351,7 @@ Stepper::Stepped Stepper::StepByReplay(const State& state, const Move& move,
   // A workload's model judges each history that a client has extended.
   if (!violation_ && world->clients != parts_.rests[state.rest()].clients) {
     violation_ = FinishRun(*world);
+    histories_ += std::exchange(world->record.histories, 0);
     undecided_ += std::exchange(world->record.undecided, 0);
   }
   world_.record.milestones += world->record.milestones;

@@ -105,6 +105,7 @@ class Stepper {
   };
   const Attempt& attempt() const { return attempt_; }
   const std::optional<ReplayedStates>& replayed() const { return replayed_; }
+  uint64_t histories() const { return histories_; }  // That were checked.
   uint64_t undecided() const { return undecided_; }  // Histories.
 
  private:
@@ -144,6 +145,7 @@ class Stepper {
   std::optional<invariants::Violation> violation_;
   uint64_t applied_ = 0;
   std::vector<uint64_t> held_;
+  uint64_t histories_ = 0;
   uint64_t undecided_ = 0;
   Attempt attempt_;
 };

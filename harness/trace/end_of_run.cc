@@ -160,6 +160,7 @@ std::optional<invariants::Violation> CheckHistory(World& world,
   Record& record = world.record;
   const lin::Model& model = *lin::FindModel("kv");
   lin::History history = HistoryOf(record, /*named=*/false);
+  if (!history.operations.empty()) ++record.histories;
   for (lin::PartReport& part : lin::SplitIntoParts(history, model)) {
     const std::vector<uint32_t> hint = OrderOfTheLog(record, part.part);
     lin::CheckPart(history, model, budget, hint, part);

@@ -33,6 +33,8 @@ struct Record {
   invariants::Milestones milestones;
   std::vector<HistoryEvent> history;
   raft::Index highest_indexed = 0;  // Of the log, that history knows.
+  // Linearizability checks of a history with at least one operation.
+  uint64_t histories = 0;
   // Parts of the history that the check at the end of the run left undecided.
   uint64_t undecided = 0;
   // For each of World::properties, the actions after which it held.

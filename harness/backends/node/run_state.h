@@ -75,8 +75,8 @@ struct RunState {
 };
 
 // Reports a violation if the history is not linearizable. Returns false if the
-// checker could not decide within its budget. REQUIRES: the workload has a
-// model.
-bool CheckHistory(RunState& run);
+// checker could not decide within its budget. Increments `checked` unless the
+// history is empty. REQUIRES: the workload has a model.
+bool CheckHistory(RunState& run, uint64_t& checked);
 
 }  // namespace harness::node_sim

@@ -39,7 +39,7 @@ class ServerHost final : public VirtualTimeHost {
   std::optional<invariants::Violation> Finish(World& world) override {
     if (IsOver(world)) return violation_;
     Enter(world);
-    if (!simulation_->Finish()) ++world.record.undecided;
+    if (!simulation_->Finish(world.record.histories)) ++world.record.undecided;
     return violation_ = run().events.violation();
   }
 

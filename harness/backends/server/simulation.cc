@@ -61,9 +61,9 @@ bool Simulation::Do(const Action& action) {
   return took_effect;
 }
 
-bool Simulation::Finish() {
+bool Simulation::Finish(uint64_t& histories) {
   if (phase_ != nullptr) Guarded([this] { phase_->Finish(); });
-  return run_.events.violated() || clients_.history().Check();
+  return run_.events.violated() || clients_.history().Check(histories);
 }
 
 // Repeats the call until it is served.

@@ -18,8 +18,8 @@ class Simulation {
   // The first action starts the members. Returns false for a no-op.
   bool Do(const Action& action);
   // Runs the checks at the end. Returns false if that of the history was
-  // undecided.
-  bool Finish();
+  // undecided. `histories` counts that check.
+  bool Finish(uint64_t& histories);
 
   Run& run() { return run_; }
   const Servers& servers() const { return servers_; }

@@ -22,9 +22,11 @@ RunCoverage CoverageOf(const World& world) {
   RunCoverage coverage = {.mechanisms = HostOf(world).mechanisms(world),
                           .actions = record.actions,
                           .applied = record.actions - record.no_ops,
+                          .histories = record.histories,
                           .undecided = record.undecided,
                           .reached = record.milestones,
                           .user_goals = UserGoals(world)};
+  if (world.filter.Ignores("linearizability")) coverage.histories = 0;
   // An action that ends in a crash has tested nothing.
   if ((world.filter.ended() || world.crash) && coverage.applied != 0)
     --coverage.applied;
@@ -53,6 +55,7 @@ RunCoverage CoverageOf(const World& world) {
 
 void CoverageTally::Add(const RunCoverage& run) {
   applied_ += run.applied;
+  histories_ += run.histories;
   undecided_ += run.undecided;
   const invariants::Milestones& reached = run.reached;
   reached_ += reached;
@@ -76,6 +79,7 @@ void CoverageTally::Add(const RunCoverage& run) {
 
 void CoverageTally::Merge(const CoverageTally& other) {
   applied_ += other.applied_;
+  histories_ += other.histories_;
   undecided_ += other.undecided_;
   reached_ += other.reached_;
   for (size_t i = 0; i < actions_.size(); ++i) actions_[i] += other.actions_[i];

@@ -24,6 +24,7 @@ struct RunCoverage {
   std::vector<Measurement> measurements = {};
   uint64_t actions = 0;
   uint64_t applied = 0;    // The actions that had an effect.
+  uint64_t histories = 0;  // That were checked for linearizability.
   uint64_t undecided = 0;  // Histories.
   invariants::Milestones reached = {};
   std::map<std::string, uint64_t> user_goals = {};  // See UserGoals.
@@ -39,6 +40,7 @@ class CoverageTally {
   void Merge(const CoverageTally& other);
 
   uint64_t applied() const { return applied_; }
+  uint64_t histories() const { return histories_; }
   uint64_t undecided() const { return undecided_; }
   // The actions of the runs to which `goal` applied.
   uint64_t ActionsOf(invariants::Milestone goal) const {
@@ -71,6 +73,7 @@ class CoverageTally {
   std::vector<std::string> Goals(bool reached) const;
 
   uint64_t applied_ = 0;
+  uint64_t histories_ = 0;
   uint64_t undecided_ = 0;
   std::array<uint64_t, invariants::kMilestones> actions_ = {};
   invariants::Milestones reached_;

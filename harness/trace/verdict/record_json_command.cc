@@ -25,6 +25,8 @@ void AddRecord(const SearchRecord& record, nlohmann::json& report) {
                       {"requested", record.requested},
                       {"ineffective", record.ineffective},
                       {"applied_actions", record.coverage.applied()},
+                      {"histories", record.coverage.histories()},
+                      {"undecided_histories", record.coverage.undecided()},
                       {"reached", record.coverage.Reached()},
                       {"ended_by_itself", record.stopped.empty()}};
   report["not_reached"] = verdict.not_reached;

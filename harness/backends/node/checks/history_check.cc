@@ -42,12 +42,13 @@ lin::History ClientHistory(const RunState& run) {
 
 }  // namespace
 
-bool CheckHistory(RunState& run) {
+bool CheckHistory(RunState& run, uint64_t& checked) {
   const lin::Model& model = *run.workload.model.model;
   lin::History history = ClientHistory(run);
   const std::string wrong = lin::WrongFor(model, history);
   RAFT_CHECK(wrong.empty(), "the workload's history does not fit its model: {}",
              wrong);
+  if (!history.operations.empty()) ++checked;
   const lin::Report report = lin::Check(history, model, BudgetOfARun());
   if (const lin::PartReport* const part = report.First(lin::Verdict::kNot)) {
     run.events.Violate("linearizability", "node.model", "{}",

@@ -101,7 +101,7 @@ void HttpHistory::Blame(size_t number) {
       {facts.sent_ms, facts.ended_ms, facts.call.at, std::move(text)});
 }
 
-bool HttpHistory::Check() {
+bool HttpHistory::Check(uint64_t& checked) {
   lin::History history;
   for (size_t i = 0; i < operations_.size(); ++i) {
     const lin::Operation& operation = operations_[i];
@@ -124,6 +124,7 @@ bool HttpHistory::Check() {
     while (history.keys.size() <= operation.key)
       history.keys.push_back(std::to_string(history.keys.size()));
   }
+  if (!history.operations.empty()) ++checked;
   const lin::Model& model = *lin::FindModel("kv");
   const lin::Report report = lin::Check(history, model, BudgetOfARun());
   if (const lin::PartReport* const part = report.First(lin::Verdict::kNot)) {

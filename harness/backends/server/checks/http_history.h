@@ -34,8 +34,9 @@ class HttpHistory {
   // Shows the operation in the timeline.
   void Blame(size_t number);
 
-  // Returns false if the check was undecided.
-  bool Check();
+  // Returns false if the check was undecided. Increments `checked` unless the
+  // history is empty.
+  bool Check(uint64_t& checked);
 
  private:
   struct Facts {

@@ -19,11 +19,13 @@ TEST(HttpHistory, TheTimelineHasOnlyTheRequestsOfAStaleRead) {
   };
   serve({.kind = Call::Kind::kPut, .at = 1, .key = 0}, 204);
   serve({.kind = Call::Kind::kPut, .at = 1, .key = 1}, 204);
-  ASSERT_TRUE(history.Check());
+  uint64_t checked = 0;
+  ASSERT_TRUE(history.Check(checked));
+  EXPECT_EQ(checked, 1);
   EXPECT_TRUE(run.timeline.requests_at_fault.empty());
 
   serve({.kind = Call::Kind::kGet, .at = 3, .key = 1}, 404);
-  ASSERT_TRUE(history.Check());
+  ASSERT_TRUE(history.Check(checked));
   std::vector<std::string> texts;
   texts.reserve(run.timeline.requests_at_fault.size());
   for (const Timeline::Request& request : run.timeline.requests_at_fault)
