@@ -27,7 +27,7 @@ static_assert(requires(raft::durable::FileSystem& files,
   raft::FindRecoverable(files, disk, {.last_max = 1, .state_index = 1})->last;
   found.log_directory + found.snapshot_directory + found.left_out[0];
   found.commit + found.term_max + found.commit_max + found.checkpoint_max;
-  found.is_checkpoint && found.log.has_foreign_segment;
+  found.is_checkpoint == found.log.has_foreign_segment;
   found.run.Continues(found.last);
   raft::ViewOf(files, found, found.snapshot);
   raft::ReplayRecoverable(files, found, true, 1, machine)->set_aside;
