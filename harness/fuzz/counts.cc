@@ -6,6 +6,11 @@
 
 namespace harness {
 
+FuzzCounts& FuzzCounts::OfThisThread() {
+  thread_local FuzzCounts counts;
+  return counts;
+}
+
 void FuzzCounts::AddRun(uint64_t actions) {
   Work& work = is_searching() ? searched_ : replayed_;
   ++work.runs;

@@ -16,6 +16,10 @@ class FuzzCounts {
     uint64_t actions = 0;
   };
 
+  // The counts of the calling thread, which is the only one that fuzzes. A
+  // state machine's target makes a ScheduleFuzzer for each call.
+  static FuzzCounts& OfThisThread();
+
   void AddRun(uint64_t actions);
   // The runs before the first call replay the corpus. Prints the counts at
   // growing intervals, because libFuzzer runs no exit handler after a signal.

@@ -51,7 +51,7 @@ class ScheduleFuzzer {
   std::unique_ptr<ScheduleSpace> space_;
   FuzzFlags flags_;
   Applier applier_;
-  FuzzCounts counts_;
+  FuzzCounts& counts_ = FuzzCounts::OfThisThread();
   std::unordered_set<Feature> features_;  // For --report.
 };
 

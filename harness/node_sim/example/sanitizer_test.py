@@ -51,6 +51,9 @@ class SanitizerTest(unittest.TestCase):
                 self.assertEqual(
                     self.call(PROGRAM, "replay", "--ignore-fingerprints", "short").returncode, 0)
 
+    def test_the_count_of_replays_is_printed_once(self):
+        self.assertEqual(len(re.findall(r"replayed \d+ inputs", self.fuzz("").stderr)), 1)
+
     def test_coverage_comes_from_the_state_machine_without_hit_counts(self):
         (edges, features), (_, counted) = (
             map(int, re.search(r"DONE +cov: (\d+) ft: (\d+)", self.fuzz("", *flags).stderr).groups())
