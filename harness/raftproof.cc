@@ -2,8 +2,10 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <array>
 #include <cstdio>
+#include <initializer_list>
 #include <memory>
 #include <span>
 #include <string>
@@ -106,12 +108,33 @@ void AddCommands(CLI::App& app, int& exit_code,
   if (wants("explain")) harness::AddExplainCommand(app, exit_code, backends);
 }
 
+// Sets the headings under which the help lists the commands.
+void GroupByJob(CLI::App& app) {
+  const auto group = [&app](const std::string& heading,
+                            std::initializer_list<std::string_view> names) {
+    for (CLI::App* command :
+         app.get_subcommands([](CLI::App*) { return true; })) {
+      if (std::ranges::count(names, command->get_name()) != 0)
+        command->group(heading);
+    }
+  };
+  group("Commands that search for bugs",
+        {"run", "explore", "rapidcheck", "campaign", "chaos"});
+  group("Commands for a failing trace", {"replay", "minimize", "view"});
+  group("Commands that check an adapter or a file",
+        {"check-subject", "lin", "script", "wal"});
+  group("Commands for reference", {"bugs", "explain", "help"});
+}
+
 int Run(int argc, char** argv) {
   if (argc > 1 && harness::IsPythonCommand(argv[1])) {
     return harness::LaunchPythonCommand(argv[1],
                                         std::span(argv + 2, argv + argc));
   }
-  CLI::App app("Tests a Raft library under simulated faults");
+  CLI::App app(
+      "Tests a Raft library under simulated faults: its own, or yours with "
+      "--subject. To test a state machine, link it with the simulator, and "
+      "pass that program to `raftproof campaign --program`.");
   app.name("raftproof");
   app.formatter(std::make_shared<harness::Help>());
   app.require_subcommand(0, 1);
@@ -147,6 +170,7 @@ int Run(int argc, char** argv) {
   CLI::App* help = app.add_subcommand("help", "print the help of a command");
   help->footer("Exit codes: 0 success, 2 unknown command.");
   help->add_option("command", topic, "the command to describe");
+  GroupByJob(app);
   // CLI11 alone would only say that one is required.
   if (argc > 1 && argv[1][0] != '-' && CommandOf(app, argv[1]) == nullptr) {
     return RefuseCommand(app, argv[1]);

@@ -140,7 +140,9 @@ def reads_all_logs_of_a_cluster_that_ran_on_one_machine():
 def helps_whoever_asks():
     whole = raftproof("--help")
     assert raftproof() == raftproof("help") == whole, whole
-    expect(whole, 0, "  replay ")
+    expect(whole, 0, "Commands for a failing trace:\n  replay ")
+    expect(whole, 0, "state machine")
+    assert "Subcommands:" not in whole[1], whole
     one = raftproof("run", "--help")
     expect(one, 0, "  --strategy ")
     expect(raftproof("help", "run"), 0, "  --strategy ")

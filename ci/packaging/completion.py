@@ -11,7 +11,7 @@ from harness.campaign.__main__ import MODES
 # These match the help of both CLI11 and argparse.
 OPTION = re.compile(r"^ {2,10}(--?\w[\w-]*(?:, *--?\w[\w-]*)*)"
                     r"( (?!Excludes:|Needs:)[A-Z{\[])?", re.MULTILINE)
-SUBCOMMANDS = re.compile(r"^(?:sub)?commands:\n((?: .*\n)+)",
+SUBCOMMANDS = re.compile(r"^(?:sub)?commands[a-z ]*:\n((?: .*\n)+)",
                          re.MULTILINE | re.IGNORECASE)
 SUBCOMMAND = re.compile(r"^  ([a-z][a-z0-9-]*)", re.MULTILINE)
 # These commands pass unknown options to `raftproof run`.
