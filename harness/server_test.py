@@ -142,9 +142,9 @@ class ServerTest(unittest.TestCase):
         self.assertIn("regress", self.campaign(1, "--engines", "server", "--runs", 2).lower())
 
     def test_only_a_long_campaign_has_the_engine(self):
-        self.assertRegex(self.campaign(0, "--runs", 2), r"not running: server")
+        self.assertRegex(self.campaign(0, "--runs", 2), r"Engines not run: .*server")
         long = ("--for", "10m", "--runs", 2, "--set", "nodes=3")
-        self.assertNotRegex(self.campaign(0, *long), r"not running(:| the engine) server")
+        self.assertNotRegex(self.campaign(0, *long), r"not running the engine server")
         self.campaign(0, "--engines", "strategies,guided,node,server,rapidcheck", "--runs", 9)
         self.server.unlink()
         self.assertIn("not running the engine server: drive=server needs the program",

@@ -97,13 +97,15 @@ jobs:
           SHARD: ${{ matrix.shard }}
         run: |
           # All machines begin at one number, each in a window of its own.
-          ci/campaign batch --seed "$GITHUB_RUN_ID$GITHUB_RUN_ATTEMPT" \
-            --shard "$SHARD/$SHARDS" --engines strategies,guided,node,server,rapidcheck,fuzz,explore \
+          # A repeated job keeps the seed, so that the report counts it as this shard.
+          ci/campaign batch --seed "$GITHUB_RUN_ID" \
+            --shard "$SHARD/$SHARDS" --engines all \
             --for "$NIGHT_TIME" --acknowledged ci/acknowledged.txt
       - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: store-${{ matrix.shard }}
+          overwrite: true
           path: out/campaign
 
   morning:

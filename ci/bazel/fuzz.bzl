@@ -8,7 +8,7 @@ BRINGS_LIBFUZZER = select({
     "//conditions:default": ["//harness/fuzz:other_libfuzzer"],
 })
 
-def fuzz_target(name, srcs, deps = [], size = "small", tags = [], checks = "", **kwargs):
+def fuzz_target(name, srcs, deps = [], size = "small", tags = [], checks = "", kind = "component", **kwargs):
     """A test that replays a corpus; under --config=fuzz a libFuzzer binary.
 
     The corpus of `wire_fuzz` is corpus/fuzz/wire/: every file in it is one
@@ -24,10 +24,15 @@ def fuzz_target(name, srcs, deps = [], size = "small", tags = [], checks = "", *
       size: of the test that replays.
       tags: `fuzz` is added.
       checks: the property, in one sentence for docs/fuzz-targets.md.
+      kind: `component`, or for a target whose inputs are schedules of whole
+        clusters, `core_cluster` or `node_cluster`. Those have their own build
+        configurations and libFuzzer options.
       **kwargs: passed to cc_test.
     """
     if not name.endswith("_fuzz"):
         fail("a fuzz target's name ends in _fuzz: " + name)
+    if kind not in ("component", "core_cluster", "node_cluster"):
+        fail("%s: unknown kind %s" % (name, kind))
     corpus = "corpus/fuzz/" + name[:-len("_fuzz")]
     fuzzing = "//ci/bazel:fuzzing"
     # For builds without Bazel: ci/oss-fuzz/sources.txt.

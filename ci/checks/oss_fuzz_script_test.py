@@ -70,14 +70,15 @@ def test_nothing_stays_of_a_build_with_another_sanitizer(folder):
 
 def test_only_cluster_targets_take_no_coverage_from_the_harness(folder):
     for target, expected in (("node_fuzz", {"harness", "invariants"}),
-                             ("model_fuzz", set())):
+                             ("node_messages_fuzz", set()), ("model_fuzz", set())):
         (folder / target).mkdir()
         build(folder / target, "-fsanitize=address,fuzzer-no-link", target)
         objects = folder / target / "work/objects"
         assert {path.relative_to(objects).parts[1]
                 for path in objects.rglob("*.o")
                 if "-fno-sanitize=" in path.read_text()} == expected
-        assert (objects / "harness").exists() == (not expected)
+        assert (objects / "harness").exists() == (target == "model_fuzz")
+        assert bool(list((folder / target).rglob("*.options"))) == bool(expected)
 
 
 def main():

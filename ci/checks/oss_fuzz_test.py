@@ -19,6 +19,7 @@ import tempfile
 import zipfile
 
 from harness.campaign.engines.fuzzers import flags_of
+from harness.campaign.engines.targets import runs_clusters
 from harness.support import fuzz_coverage, oss_fuzz
 from harness.support.paths import ROOT
 
@@ -84,7 +85,7 @@ def check_files(out, name, sanitizer):
     """Raises Wrong."""
     sections = output_of("readelf", "-SW", out / name).stdout
     wanted = [COUNTERS.get(sanitizer, "__sancov_cntrs")]
-    if name.startswith("schedule"):
+    if runs_clusters(name):
         wanted.append(GOALS)
     for section in wanted:
         if section not in sections:

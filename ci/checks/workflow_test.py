@@ -290,13 +290,13 @@ def main():
     assert len(shards) == workflow["env"]["SHARDS"], shards
     # Naming the engines replaces the default ones.
     engines, = re.findall(r"--engines (\S+)", WORKFLOW.read_text())
-    assert {table.STRATEGIES, table.NODE, "rapidcheck", "fuzz"} <= set(
-        engines.split(",")), engines
+    assert engines == table.ALL, engines
     with tempfile.TemporaryDirectory() as folder:
         host = Host(pathlib.Path(folder), workflow)
         for shard in shards[:2]:
             assert NO_STORE in host.job("night", shard=shard)
         host.job("morning")
+        assert host.summary.read_text().startswith("## Inconclusive: only 2 of 4 shards")
         assert NO_STORE not in host.job("change")
         caches = list(host.folder.glob("caches/campaigns-*"))
         assert [path.name for path in caches] == ["campaigns-71-2"], caches
@@ -310,7 +310,7 @@ def main():
         reports = {path.name for path in
                    host.folder.glob("artefacts/report/*")}
         assert "report.html" in reports, reports
-        assert host.summary.read_text().count("## Passed") == 2
+        assert host.summary.read_text().count("## Passed") == 1  # The pull request.
         # Only one shard of this night uploads its store.
         shutil.rmtree(host.folder / "artefacts/store-2")
         host.job("morning", until="merge")

@@ -70,12 +70,18 @@ unit_of() {
   echo "$unit"
 }
 
+clusters=$(sed -n 's/^clusters //p' "$here/sources.txt")
+
+runs_clusters() {
+  [[ " $clusters " == *" $1 "* ]]
+}
+
 # The cluster targets have their own objects of the harness, without coverage.
 # Only libFuzzer also reads the coverage goals. The sanitizers stay as given:
 # MemorySanitizer, for one, needs every file.
 variant_of() {
   local target=$1 source=$2
-  if [[ $target == @(schedule|node)_* && $source == @(harness|invariants)/* &&
+  if runs_clusters "$target" && [[ $source == @(harness|invariants)/* &&
     ${flags[*]} == *fuzzer-no-link* ]]; then
     echo uncovered/
   fi
@@ -112,15 +118,12 @@ link() {
 
 # What stands beside the binary.
 accompany() {
-  local target=$1 file
+  local target=$1 words=$here/${1%_fuzz}.dict
   rm -f "$OUT/${target}_seed_corpus.zip"
   python3 -m zipfile -c "$OUT/${target}_seed_corpus.zip" \
     "corpus/fuzz/${target%_fuzz}/"
-  # schedule.options is for all of schedule_*.
-  for file in "$here"/*.dict "$here"/*.options; do
-    [[ $target != "$(basename "${file%.*}")"_* ]] ||
-      cp "$file" "$OUT/$target.${file##*.}"
-  done
+  [[ ! -e $words ]] || cp "$words" "$OUT/$target.dict"
+  ! runs_clusters "$target" || cp "$here/cluster.options" "$OUT/$target.options"
 }
 
 targets=("$@")

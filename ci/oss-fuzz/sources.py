@@ -16,6 +16,7 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 LIST = ROOT / "ci/oss-fuzz/sources.txt"
 HEAD = """# What the fuzz targets are compiled of, for build.sh; see sources.py.
 # main TARGET ITS_SOURCE DEFINES...
+# clusters TARGETS..., which run whole clusters
 # for TARGETS..., and below it what all of these share
 # A source after `+` is compiled in one unit with the source above it.
 """
@@ -28,18 +29,22 @@ UNIT = re.compile(r"^_unit_source\(\n(.*?)^\)", re.M | re.S)
 UNLINKED = ("harness/lin/report/history_page.cc",)
 
 
-def mains():
-    """The source and the defines of each fuzz target, by name."""
-    found = {}
+def rules():
+    """The folder, name and text of each `fuzz_target`."""
     for file in sorted(path for folder in ("harness", "invariants", "raft")
                        for path in (ROOT / folder).rglob("BUILD.bazel")):
         for block in TARGET.findall(file.read_text()):
             name, = re.findall(r'^    name = "(\w+)"', block, re.M)
-            source, = re.findall(r'^    srcs = \["([^"]+)"\]', block, re.M)
-            defines = re.findall(r'^    local_defines = \["([^"]+)"\]', block,
-                                 re.M)
-            found[name] = (f"{file.parent.relative_to(ROOT)}/{source}",
-                           *(f"-D{define}" for define in defines))
+            yield file.parent.relative_to(ROOT), name, block
+
+
+def mains():
+    """The source and the defines of each fuzz target, by name."""
+    found = {}
+    for folder, name, block in rules():
+        source, = re.findall(r'^    srcs = \["([^"]+)"\]', block, re.M)
+        defines = re.findall(r'^    local_defines = \["([^"]+)"\]', block, re.M)
+        found[name] = (f"{folder}/{source}", *(f"-D{define}" for define in defines))
     return found
 
 
@@ -90,6 +95,8 @@ def listed(queried):
         groups.setdefault(" ".join(sorted(some)), []).append(source)
     lines = [" ".join(["main", name, *words])
              for name, words in sorted(targets.items())]
+    lines.append(" ".join(["clusters", *sorted(
+        name for _, name, block in rules() if re.search(r'kind = "\w+_cluster"', block))]))
     for some, sources in sorted(groups.items()):
         lines += [f"for {some}", *lines_of(sources, units)]
     return HEAD + "\n".join(lines) + "\n"

@@ -1,6 +1,5 @@
 """Rewrites docs/fuzz-targets.md from the `fuzz_target` rules of the BUILD files."""
 
-import ast
 import sys
 
 from harness.campaign.engines import targets
@@ -14,31 +13,21 @@ HEAD = """\
      ci/refresh -->
 
 Each target checks a property, not only the absence of crashes. [`ci/fuzz`](fuzzing.md) and
-`ci/campaign --engines` take these names. Each has its corpus in a folder of `corpus/fuzz/`.
+`ci/campaign --engines` take these names. Each has its corpus in a folder of `corpus/fuzz/`. The inputs of the kinds
+`core_cluster` and `node_cluster` are [schedules](fuzzing.md#schedule-fuzzers).
 
-| Target | Package | Checks |
-|---|---|---|
+| Target | Package | Kind | Checks |
+|---|---|---|---|
 """
-
-
-def property_of(name: str, build_file: str) -> str:
-    """Returns the attribute `checks` of a rule, or "" if it has none."""
-    for call in ast.walk(ast.parse(build_file)):
-        if isinstance(call, ast.Call):
-            given = {word.arg: word.value.value for word in call.keywords
-                     if isinstance(word.value, ast.Constant)}
-            if given.get("name") == name:
-                return str(given.get("checks", ""))
-    return ""
 
 
 def render() -> str:
     rows = []
-    for name, label in targets.targets().items():
-        package = label[2:].partition(":")[0]
-        if not (checks := property_of(name, (ROOT / package / "BUILD.bazel").read_text())):
-            sys.exit(f"{label}: describe its property in the attribute `checks`")
-        rows.append(f"| `{name}` | `{package}` | {checks} |\n")
+    for name, target in targets.declared().items():
+        if not target.checks:
+            sys.exit(f"{target.label}: describe its property in the attribute `checks`")
+        package = target.label[2:].partition(":")[0]
+        rows.append(f"| `{name}` | `{package}` | `{target.kind}` | {target.checks} |\n")
     return HEAD + "".join(rows)
 
 

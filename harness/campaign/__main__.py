@@ -5,6 +5,7 @@ import importlib
 import sys
 
 from harness.campaign import called
+from harness.support import pipes
 
 DESCRIPTION = f"""\
 Tests the library under random faults, and records the violations and the
@@ -67,6 +68,7 @@ def main():
 
 
 if __name__ == "__main__":
+    pipes.outlast_readers()
     try:
         sys.exit(main())
     except KeyboardInterrupt:  # While it built: a campaign ends in good order.

@@ -83,8 +83,9 @@ def look_at_known(store, program, engines, say):
         build = program.build_for(*store.exhibits(name))
         if record["kind"] == "input":
             build = falls.who_asks(record, engines).build
-        record = store.add_fall(falls.replayed(
-            record, build, round(time.time(), 3), fell))
+        now = round(time.time(), 3)
+        record = store.add_fall(falls.replayed(record, build, now, True) if fell
+                                else falls.passed(record, build, now))
         commit = falls.since(record)
         since = f" since {commit}" if commit else ""
         say(f"{name}: " + ("still reproduces" if fell else

@@ -5,11 +5,13 @@ import os
 import pathlib
 import subprocess
 import sys
+import tempfile
 
 from harness.campaign.store import Refused
 from harness.support.installation import (
     HAS_CHECKOUT, executable, needs_checkout)
 from harness.support.paths import ROOT
+from harness.support.toolchain import tool
 
 RAFTPROOF = "//harness:raftproof"
 SERVER_SIMULATION = "//harness:raftproof_server"
@@ -51,6 +53,18 @@ def programs(config, *targets):
                           stderr=subprocess.DEVNULL)
     folder = pathlib.Path(done.stdout.strip())
     return [folder / target[2:].replace(":", "/") for target in targets]
+
+
+def why_no_fuzzers() -> str | None:
+    """Installs libFuzzer if possible, and links a target to see whether it works."""
+    if subprocess.run((ROOT / "ci/setup", "--fuzz"), check=False).returncode:
+        return "`ci/setup --fuzz` could not install libFuzzer"
+    with tempfile.TemporaryDirectory() as folder:
+        linked = subprocess.run(
+            (tool("clang++"), "-fsanitize=fuzzer,address,undefined", "-x", "c++", "-", "-o", "target"),
+            input=b'extern "C" int LLVMFuzzerTestOneInput() { return 0; }',
+            cwd=folder, capture_output=True, check=False)
+    return "the toolchain has no libFuzzer" if linked.returncode else None
 
 
 def built_program():

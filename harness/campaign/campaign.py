@@ -15,8 +15,8 @@ import secrets
 import shutil
 import time
 
-from harness.campaign import (coarse_keys, crashes, falls, firsts,
-                              records, runs, seeds, sightings, verdict)
+from harness.campaign import (attempts, coarse_keys, crashes, falls, firsts,
+                              records, runs, seeds, sightings)
 from harness.campaign.bandit import Shares
 from harness.campaign.engines.engine import Budget
 from harness.campaign.signals import on_signals
@@ -40,6 +40,7 @@ class Plan:
     mode: str = "batch"
     options: tuple = ()  # As they were written, for the record.
     offered: tuple = ()  # All engines that could have run, for the record.
+    has_more_engines: bool = False  # Whether `--engines all` would add any.
     settings: tuple = ()  # Of --set, which the fuzz targets do not take.
 
 
@@ -65,7 +66,10 @@ class Campaign:
                   start=plan.start, shard=list(plan.shard), mode=plan.mode,
                   machine=platform.node(), cores=os.cpu_count(),
                   jobs=plan.jobs, build=build, options=list(plan.options),
-                  offered=list(plan.offered), ci_run=verdict.ci_run())
+                  offered=list(plan.offered), ci_run=attempts.ci_run(),
+                  until_violation=plan.until_violation)
+        # A report must see a campaign that is killed before its first results.
+        store.add_run(self.record())
         self.known = self.known_before = store.seen()
         self.shares = Shares(self.engines, [
             engine.name for engine in engines if engine.floor_only], {
@@ -182,6 +186,9 @@ class Campaign:
         lengths = self.slice_lengths()
         if not lengths:
             return
+        if self.plan.runs or self.plan.actions:  # The limit may come before their turn.
+            lengths = {name: seconds for name, seconds in lengths.items()
+                       if not self.shares.spent[name]} or lengths
         engine = self.engines[self.shares.next(lengths)]
         actions = self.plan.actions and self.part_of(
             engine, self.plan.actions, self.plan.actions - self.done["actions"])
@@ -191,6 +198,7 @@ class Campaign:
     def end_slice(self, slot):
         """Keeps what it found, and then notes that it is done."""
         ended = self.slices.pop(slot)
+        seconds = ended.seconds()
         outcome = ended.outcome()
         if outcome.died and self.store.is_full():
             raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
@@ -209,9 +217,13 @@ class Campaign:
         if ended.engine.target:
             outcome.ineffective = dict.fromkeys(self.plan.settings,
                                                 "a fuzz target draws its own settings")
+        runs_ended = collections.Counter()
+        for name, fell in zip(names, outcome.falls):
+            if fell.kind == "schedule":
+                runs_ended[name] += fell.times - fell.in_calls
         line = self.note(
             "slice", engine=ended.engine.name, seeds=[first, end],
-            seconds=round(ended.seconds(), 2), runs=outcome.runs,
+            seconds=round(seconds, 3), runs=outcome.runs,
             actions=outcome.actions, new=new + outcome.new,
             replays=outcome.replays, edges=outcome.edges,
             known=sightings.counts(self.known), looked=outcome.looked,
@@ -220,7 +232,9 @@ class Campaign:
             backend=ended.engine.backend or outcome.backend, ignored=list(outcome.ignored),
             committed=outcome.committed, undecided=outcome.undecided,
             incomplete=list(outcome.incomplete), idle=outcome.idle,
-            ineffective=outcome.ineffective,
+            ineffective=outcome.ineffective, doubt=outcome.doubt, ended=runs_ended,
+            histories=outcome.histories, calls=outcome.calls, states=outcome.states,
+            models=outcome.models,
             cut_short=bool(ended.finishing and not outcome.died and self.is_over()),
             died=int(bool(outcome.died)))
         runs.add_engine(self.rows, line)
@@ -328,7 +342,7 @@ class Campaign:
         """A store that cannot be written ends it, with what was kept before."""
         if error.errno not in (errno.ENOSPC, errno.EDQUOT, errno.EROFS):
             raise error
-        self.stop("a full disk")
+        self.stopped = runs.FULL_DISK
         self.failed["store"] = (f"{self.store.path}: {error.strerror}; "
                                 "earlier results are intact")
 
@@ -351,4 +365,7 @@ class Campaign:
             self.end_by(error)  # The next campaign reads the journal.
         self.journal.close()
         self.alive.close()
-        return dict(self.record(), how=how)
+        # After a full disk, the journal lacks the end.
+        return self.record() | {
+            "how": runs.INTERRUPTED if self.stopped else runs.DONE, "why": self.stopped or "",
+            "excused": sorted(excused), "failing": sorted(told)}

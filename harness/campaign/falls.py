@@ -6,7 +6,8 @@
     sightings    by campaign: how often, when first and last, by which engine
                  and seed, and with which build; `took` has the actions until
                  the first find
-    replays      by build: when its traces last fell, and were last silent
+    replays      by build: when its traces last fell, and were last silent.
+                 A pass after a failure is stored as SUM@TIME (see `passed`)
     told         by campaign: when its report named the fall
     black_box    only if the violation of a subject is visible to its users
     former       only after a migration (migration.py): the signatures under
@@ -106,6 +107,21 @@ def replayed(record, build, time, fell):
     row = {"commit": build["commit"], "fell": time if fell else 0,
            "silent": 0 if fell else time}
     return join(record, dict(record, replays={build["sum"]: row}))
+
+
+def passed(record, build, time):
+    """The record, and that its stored traces have passed with this build.
+
+    The program's sum does not cover shared libraries or other files, so code
+    that passes counts as another build than any that failed before. Only a find
+    that never replayed stays flaky.
+    """
+    fell, _ = moments(record)
+    latest = fell[-1][0] if fell else 0
+    is_flaky = (build["sum"] in {one for _, one in fell} and
+                record["replays"].get(build["sum"], {}).get("silent", -1) >= latest)
+    return replayed(record, build if is_flaky else dict(build, sum=f"{build['sum']}@{latest}"),
+                    time, False)
 
 
 def moments(record):

@@ -5,7 +5,7 @@ import functools
 import pathlib
 import tempfile
 
-from harness.campaign import falls, runs, verdict
+from harness.campaign import falls
 from harness.campaign.hexdump import hexdump
 from harness.campaign.store import era_of, story_of
 from harness.campaign.wording import count
@@ -15,14 +15,17 @@ UNTOLD = "Minimization failed.\n"
 SHORTENED = 10  # Falls that one campaign minimizes at most.
 
 
+def in_order(violations):
+    """Black-box violations first, then what fell last."""
+    return dict(sorted(violations.items(), key=lambda row: (
+        not falls.is_black_box(row[1]), -falls.last(row[1]))))
+
+
 def reds(store, campaign):
-    """The falls that fail it, by name: black-box violations first, then what
-    fell last. Also what others found and nobody was told of: a campaign that
-    was killed could not tell."""
-    return {name: record for name, record in sorted(
-        store.falls().items(), key=lambda row: (
-            not falls.is_black_box(row[1]), -falls.last(row[1])))
-        if falls.is_red(record, [campaign])}
+    """The falls that fail it, by name. Also what others found and nobody was
+    told of: a campaign that was killed could not tell."""
+    return {name: record for name, record in in_order(store.falls()).items()
+            if falls.is_red(record, [campaign])}
 
 
 def has_story(store, name):
@@ -64,11 +67,3 @@ def shorten_each(store, program, engines, red, say):
         say(f"minimizing {count(min(len(todo), SHORTENED), 'violation')} ...")
     for name, (tool, record) in list(todo.items())[:SHORTENED]:
         shorten(store, tool, name, record)
-
-
-def exit_code(red, run, doubts):
-    if red:
-        return RED
-    # An interrupt keeps its exit code, however early it comes.
-    excused = {verdict.NO_ACTION} if run["how"] == runs.INTERRUPTED else set()
-    return UNFIT if set(doubts) - excused else GOOD

@@ -93,5 +93,5 @@ def confirm(store: Store, program: Any, campaign: Any, statuses: dict[str, Statu
             campaign.watch.say(f"{name}: this search cannot confirm a fix: {why}")
             continue
         build = program.build_for(*store.exhibits(name))
-        store.add_fall(falls.replayed(record, build, campaign.now(), False))
+        store.add_fall(falls.passed(record, build, campaign.now()))
         campaign.watch.say(f"{name}: does not reproduce, and the search did not find it")

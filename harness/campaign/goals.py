@@ -9,13 +9,21 @@ from collections.abc import Iterable
 from typing import Any
 
 Record = dict[str, Any]
+NOT_REACHED, NOT_RUN = "Coverage goals not reached", "Engines not run"
+STILL_SEARCHING = "Still searching when the campaign ended"
 # The backend of the records of releases 0.3.0 and 0.4.0.
 UNKNOWN = "simulator"
+# Of an engine that draws the backend of each run, and counts their goals together.
+EITHER = "core or node"
+
+
+def is_own(goal: str) -> bool:
+    """Whether the user's code declares it."""
+    return goal.startswith("sometimes: ")
 
 
 def goal_order(name: str) -> tuple[bool, str]:
-    """The user's own goals come first."""
-    return not name.startswith("sometimes: "), name
+    return not is_own(name), name
 
 
 def add_counts(total: Record, more: Record) -> None:
@@ -74,15 +82,17 @@ class LeftOut:
             # The builds of a fuzz target count as one engine.
             used.update(name.partition("-")[0]
                         for name, row in run["engines"].items()
-                        if row["runs"] or row["actions"] or row["died"])
+                        if row["runs"] or row["actions"] or row["died"] or row.get("calls"))
             started.update(name.partition("-")[0] for name in run["engines"])
         self.fuzzers = sorted(name for name in started - used if name.endswith("_fuzz"))
         self.engines = [name for name in offered if name not in {*used, *self.fuzzers}]
+        specific = {goal for name, backend in self.backends.items() if name != EITHER
+                    for goal in backend["could"]}
         self.gaps = [
             Gap(name, goal, *could)
             for name, backend in sorted(self.backends.items())
             for goal, could in sorted(backend["could"].items(), key=lambda row: goal_order(row[0]))
-            if not backend["milestones"].get(goal)]
+            if not backend["milestones"].get(goal) and not (name == EITHER and goal in specific)]
 
     def required(self) -> list[Gap]:
         return [gap for gap in self.gaps if gap.is_required]
@@ -120,15 +130,15 @@ def lists(facts: Record) -> list[tuple[str, list[str]]]:
         engines = [*(name for name in engines if name not in fuzzers),
                    f"{len(fuzzers)} fuzz targets"]
     titled = [
-        *((f"Coverage goals not reached ({name})", row["not_reached"])
+        *((f"{NOT_REACHED} ({name})", row["not_reached"])
           for name, row in backends),
         *((f"Ignored or not checked ({name})", row["ignored"])
           for name, row in backends),
         ("Incomplete models", facts["incomplete_models"]),
         ("Incomplete fuzz targets (no new run)", facts["incomplete_fuzz_targets"]),
         ("Settings that an engine cannot use", facts["unused_settings"]),
-        ("Still searching when the campaign ended", facts["engines_cut_short"]),
-        ("Engines not run", engines)]
+        (STILL_SEARCHING, facts["engines_cut_short"]),
+        (NOT_RUN, engines)]
     return [(title, items) for title, items in titled if items]
 
 

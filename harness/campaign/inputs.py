@@ -11,6 +11,7 @@ import re
 import tempfile
 
 from harness.campaign import records
+from harness.campaign.engines.targets import runs_the_core
 from harness.campaign.store import UNSORTED, whole_files
 
 BATCH = 500          # Inputs that one process replays.
@@ -55,7 +56,7 @@ class Inputs:
 
     def agree(self, path):
         """Whether two replays of a schedule go through the same states."""
-        if not self.fuzzer.target.startswith("schedule"):
+        if not runs_the_core(self.fuzzer.target):
             return True
         first, second = (self.fuzzer.program.fingerprints(path)
                          for _ in range(2))

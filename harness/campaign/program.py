@@ -6,6 +6,7 @@ import json
 import os
 import pathlib
 import re
+import shlex
 import signal
 import subprocess
 import tempfile
@@ -74,7 +75,7 @@ class Program:
 
     def __init__(self, path):
         self.path = pathlib.Path(path).resolve()
-        self.called = CALLED
+        self.called = shlex.split(called.from_here(CALLED))[0]
         self.helps = {}
         self.build = build_of(self.path)
         # Its reports say what it was built from.

@@ -7,7 +7,7 @@ import shutil
 import sys
 import time
 
-from harness.campaign import called, wording
+from harness.campaign import failure, wording, work
 from harness.support.formatting import duration, short
 
 LINE_SECONDS = 60
@@ -16,40 +16,37 @@ TERMINAL_SECONDS = 0.5
 
 def totals(campaign):
     """Of all engines, in a line."""
-    done, elapsed = campaign.done, max(campaign.elapsed(), 0.1)
+    done = campaign.done
     return (f"{wording.count(done['runs'], 'run')}  "
             f"{short(done['actions'])} actions  "
-            f"{short(done['actions'] / elapsed)}/s  "
-            f"{len(campaign.known)} features  "
+            f"{work.rate(done['actions'], campaign.elapsed())}/s  "
             f"{wording.count(len(campaign.fallen), 'violation')}"
             f"  {duration(campaign.left())} left")
 
 
 def engines(campaign):
-    """Yields for each, who gets most of the time first, its name, its share,
-    its actions per second, and what it found; the last two None if it had no
-    turn."""
+    """Yields for each kind of engine, who gets most of the time first, its name,
+    its share, and the sums of its slices."""
     shares = campaign.shares.shares()
-    for name in sorted(shares, key=lambda name: -shares[name]):
-        row = campaign.rows.get(name)
-        # Of schedules their actions count, of other inputs the runs.
-        rate = row and short((row["actions"] or row["runs"]) /
-                             max(row["seconds"], 0.1)) + "/s"
-        yield name, f"{shares[name]:.0%}", rate, row
+    kinds = work.kinds_of(shares)
+    parts = {kind: sum(map(shares.get, names)) for kind, names in kinds.items()}
+    for kind in sorted(parts, key=lambda kind: -parts[kind]):
+        yield kind, f"{parts[kind]:.0%}", work.total_of(
+            campaign.rows.get(name, {}) for name in kinds[kind])
 
 
 def table(campaign):
     yield totals(campaign)
-    for name, share, rate, row in engines(campaign):
-        found = row and (f"{rate:>9} {row['new']:>7} new features "
-                         f"{wording.count(row['falls'], 'violation'):>14}")
-        yield f"  {name:<26} {share:>4}{found or ''}"
+    for kind, share, row in engines(campaign):
+        # Of schedules their actions count, of other inputs the runs.
+        rate = work.rate(row["runs" if "fuzz" in kind else "actions"], row["seconds"])
+        found = rate and f"{rate:>7}/s {wording.count(row['falls'], 'violation'):>14}"
+        yield f"  {kind:<26} {share:>4}{found}"
 
 
 def line(campaign):
-    return (f"{totals(campaign)}; time shares: " + ", ".join(
-        " ".join([name, share, *([rate] if rate else [])])
-        for name, share, rate, _ in engines(campaign)))
+    return f"{totals(campaign)}; time shares: " + ", ".join(
+        f"{kind} {share}" for kind, share, _ in engines(campaign))
 
 
 def tell(out, *lines, end="\n"):
@@ -63,11 +60,12 @@ def tell(out, *lines, end="\n"):
 
 
 class Progress:
-    def __init__(self, out=sys.stderr):
-        self.out, self.terminal = out, out.isatty()
+    def __init__(self, out=None):
+        self.out = out or sys.stderr
+        self.terminal = self.out.isatty()
         self.shown = None  # When it was shown last.
         self.lines = 0     # Of the table on the terminal.
-        self.store = None  # Set if the store outlives the campaign.
+        self.store = None  # Set if the summary is too far off to wait for.
 
     def clear(self):
         """Takes the table away, the cursor where it began."""
@@ -85,9 +83,9 @@ class Progress:
             self.show(campaign)  # The first figures.
 
     def fell(self, name, record, state):
-        self.say(f"{wording.STATES[state]}: {wording.title(record)}")
+        self.say(f"{wording.STATES[state]}: {name}{wording.labels(record)}")
         if self.store:
-            self.say(f"  {called.CAMPAIGN} trace {name}{self.store.option(record)}")
+            self.say(f"  {failure.trace_command(self.store, name, record)}")
 
     def show(self, campaign):
         self.shown = time.monotonic()

@@ -7,25 +7,35 @@ killed its journal is left, and the next one on the store makes the record.
 
 import itertools
 
-from harness.campaign import falls, goals, records, seeds
+from harness.campaign import goals, records, seeds
 
 POINTS = 60  # Of a curve: seconds, actions, milestones, and sightings.KINDS.
 DONE, INTERRUPTED = "done", "interrupted"
+FULL_DISK = "a full disk"  # Why a campaign was interrupted.
 UNFINISHED = "unfinished"  # It runs still, or was killed.
 
 
+# What an engine's row adds up. Older records lack those from "replays" on.
+COUNTS = ("runs", "actions", "new", "died", "replays", "histories", "calls", "states",
+          "models")
+
+
 def add_engine(engines, line):
-    row = engines.setdefault(line["engine"], {
-        "slices": 0, "seconds": 0, "runs": 0, "actions": 0, "new": 0,
-        "falls": 0, "died": 0, "replays": 0, "edges": 0})
+    row = engines.setdefault(line["engine"], dict.fromkeys(
+        ("slices", "seconds", "falls", "edges", *COUNTS), 0))
     row["slices"] += 1
-    row["seconds"] = round(row["seconds"] + line["seconds"], 2)
+    row["seconds"] = round(row["seconds"] + line["seconds"], 3)
     row["falls"] += len(line["fell"])
-    for name in ("runs", "actions", "new", "died"):
-        row[name] += line[name]
-    # Journals of release 0.6.0 and earlier lack these.
-    row["replays"] += line.get("replays", 0)
+    for name in COUNTS:
+        row[name] += line.get(name, 0)
     row["edges"] = max(row["edges"], line.get("edges", 0))
+
+
+def add_clusters(backends, name, more):
+    """Adds runs of clusters, and how many of them each violation `ended`."""
+    total = backends.setdefault(name, {"runs": 0, "ended": {}})
+    total["runs"] += more["runs"]
+    goals.add_counts(total["ended"], more.get("ended", {}))
 
 
 def thinned(points, most=POINTS):
@@ -41,7 +51,7 @@ def fold(journal):
     run.update(how=UNFINISHED, ended=begin["began"], slices=0, looked=0,
                engines={}, milestones={}, could={}, fell=[], committed=0,
                undecided=0, backends={}, searched=False, ineffective={},
-               cut_short=[], missed={})
+               cut_short=[], missed={}, clusters={}, inconclusive={})
     claimed, taken, curve, actions, known = {}, [], [], 0, []
     for line in lines:
         if line["is"] != "end":  # Until then it makes things short, and builds.
@@ -61,8 +71,11 @@ def fold(journal):
             goals.add_could(run["could"], line["could"])
             if backend := line.get("backend", goals.UNKNOWN):
                 goals.add(run["backends"], backend, line)
+                add_clusters(run["clusters"], backend, line)
+            if line.get("doubt"):
+                run["inconclusive"][line["engine"]] = line["doubt"]
             run["fell"] = sorted({*run["fell"], *line["fell"]})
-            if (line["runs"] or line["actions"]) and not line.get("idle"):
+            if (line["runs"] or line["actions"] or line.get("calls")) and not line.get("idle"):
                 run["searched"] = True
                 run["ineffective"][line["engine"]] = line.get("ineffective", {})
             if line.get("cut_short"):
@@ -77,7 +90,7 @@ def fold(journal):
         elif line["is"] == "missed":  # See fix_search.py.
             run["missed"][line["violation"]] = line["actions"]
         elif line["is"] == "end":
-            run["how"] = line["how"]
+            run["how"], run["why"] = line["how"], line.get("why", "")
             for names in "excused", "failing", "damaged":
                 run[names] = line.get(names, [])
     # What a slice had claimed when it was killed counts as run.
@@ -88,19 +101,8 @@ def fold(journal):
     return run
 
 
-def fails(night, name, record):
-    """Whether a violation fails these campaigns, which are in order of time."""
-    if falls.state(record) == falls.FIXED:
-        return False
-    # A shard may have been repeated, and then its last judgement counts.
-    judged = {run["shard"][0]: name in run.get("failing", ()) for run in night
-              if name in (*run.get("failing", ()), *run.get("excused", ()))}
-    return any(judged.values()) if judged else falls.is_red(
-        record, [run["campaign"] for run in night])
-
-
 def total(run, what):
-    return sum(row[what] for row in run["engines"].values())
+    return sum(row.get(what, 0) for row in run["engines"].values())
 
 
 def join(a, b):

@@ -1,121 +1,117 @@
-"""What a campaign says on the terminal when it is over: in the words of
-`raftproof run`, with what the store knows of the falls."""
+"""What a campaign prints when it is over. A failure comes first, and a pass fits in
+15 lines. The report has the rest."""
 
-import shlex
 import shutil
-import textwrap
 
-from harness.campaign import called, falls, goals, runs, wording
+from harness.campaign import called, failure, goals, runs, wording, work
+from harness.campaign.wording import count
 from harness.support import colours
 from harness.support.formatting import short
 
-ACTION = ("An action is one simulated event, such as a message delivery, a "
-          "clock tick, a client request or a crash.")
+# With the 2 lines at the start of a campaign, that makes 15.
+LINES_MAX = 13
+OMISSION_LINES_MIN = 3
+WIDTH_MIN = 100  # For a list of omissions.
 
 
-def work(run):
-    """Yields who did how much."""
-    seconds = max(run["ended"] - run["began"], 0.1)
-    actions = runs.total(run, "actions")
-    yield (f"{wording.count(runs.total(run, 'runs'), 'run')} and "
-           f"{wording.count(actions, 'action')} in {seconds:.1f} s "
-           f"({actions / seconds:,.0f} actions/s)")
-    for name, row in sorted(run["engines"].items()):
-        rate = short(row["actions"] / max(row["seconds"], 0.1))
-        yield (f"  {name:<26} {wording.count(row['runs'], 'run'):>16} "
-               f"{short(row['actions']):>8} actions {rate:>7}/s "
-               f"{row['new']:>6} new features")
-        if row["replays"] or row["edges"]:
-            yield (f"    after {wording.count(row['replays'], 'replay')}; "
-                   f"{wording.count(row['edges'], 'edge')} reached")
-    if run["how"] == runs.INTERRUPTED:
-        yield f"{colours.bad('INTERRUPTED')}: the campaign stopped early"
+def engine(kind, row):
+    if row["states"]:
+        parts = [f"{count(row['models'], 'model')} completed"] * bool(row["models"])
+        parts += [f"from states of {count(row['runs'], 'run')}"] * bool(row["runs"])
+        return ", ".join([f"  {kind:<16} {count(row['states'], 'state'):>18}", *parts])
+    line = f"  {kind:<16} {count(row['runs'], 'run'):>18}"
+    if "fuzz" in kind:
+        return f"{line}, after {count(row['replays'], 'replay')} of the corpus"
+    line += f" {short(row['actions']):>8} actions {work.rate(row['actions'], row['seconds']):>7}/s"
+    return line + (f", {count(row['calls'], 'run')} of calls alone" if row["calls"] else "")
 
 
-def reached(run, counters):
-    """Yields what happened to the clusters; all that was counted, if asked."""
-    count = run["milestones"].get
-    yield (f"{count('leader elected', 0):,} elections, {run['committed']:,} "
-           f"entries committed, {count('write acknowledged', 0):,} writes, "
-           f"{count('read answered', 0):,} reads, "
-           f"{count('node crashed', 0):,} crashes")
-    if run["undecided"]:
-        yield (f"{wording.count(run['undecided'], 'linearizability check')} "
-               "ran out of budget without a result")
-    if counters:
-        yield ""
-        for name, times in run["milestones"].items():
-            yield f"  {name:<44} {times}"
-        yield f"`{called.RAFTPROOF} explain NAME` describes a coverage goal."
+def done(run):
+    """Yields who did how much, and what happened to the clusters."""
+    total = work.counts([run])
+    number, shards = run["shard"]
+    yield (f"{run['build']['version']}: {count(total['runs'], 'run')} and "
+           f"{short(total['actions'])} actions in {work.seconds_text(run['ended'] - run['began'])} s, "
+           f"--seed {run['start']}" + f", shard {number} of {shards}" * (shards > 1))
+    for kind, names in work.kinds_of(run["engines"]).items():
+        yield engine(kind, work.total_of(run["engines"][name] for name in names))
+    times = run["milestones"].get
+    yield (f"{times('leader elected', 0):,} elections, {run['committed']:,} "
+           f"entries committed, {times('write acknowledged', 0):,} writes, "
+           f"{times('read answered', 0):,} reads, "
+           f"{times('node crashed', 0):,} crashes")
+    yield work.checks(total)
 
 
-def left_out(run):
-    """Yields what the campaign did not test."""
-    width = shutil.get_terminal_size().columns - 1
-    for title, items in goals.lists(goals.LeftOut([run]).facts()):
-        yield f"{title}:"
-        lines = [items[0]]
-        separator = goals.separator(items)
-        for item in items[1:]:  # No name is broken across lines.
-            if len(f"  {lines[-1]}{separator} {item}{separator}") > width:
-                lines[-1] += separator
-                lines.append(item)
-            else:
-                lines[-1] += f"{separator} {item}"
-        yield from (f"  {line}" for line in lines)
+def counted(run):
+    yield ""
+    for name, times in run["milestones"].items():
+        yield f"  {name:<44} {times}"
+    yield f"`{called.from_here(called.RAFTPROOF)} explain NAME` describes a coverage goal."
+    yield ""
 
 
-def fall(store, name, record, campaign):
-    yield (f"  {wording.STATES[falls.state(record, [campaign])]}, seen "
-           f"{wording.count(falls.times(record), 'time')}: "
-           f"{wording.title(record)}")
-    for path in store.exhibits(name)[:1]:
-        yield f"    file: {path}"
-    yield f"    replay: {called.CAMPAIGN} trace {name}{store.option(record)}"
+def fitted(title, items, most):
+    """At most so many lines, with as many items as fit. No item is broken."""
+    width = max(shutil.get_terminal_size().columns - 1, WIDTH_MIN)
+    separator = goals.separator(items)
+    lines = [f"{title}: {items[0]}"]
+    for shown, item in enumerate(items[1:], 1):
+        more = f" and {len(items) - shown} more"
+        needs_more = len(lines) == most and shown + 1 < len(items)
+        lines[-1] += separator
+        if len(f"{lines[-1]} {item}{separator}{more * needs_more}") <= width:
+            lines[-1] += f" {item}"
+        elif len(lines) < most:
+            lines.append(f"  {item}")
+        else:
+            return [*lines[:-1], lines[-1] + more]
+    return lines
 
 
-def verdict(store, run, red, failed, doubts):
+def left_out(run, has_more_engines, room=OMISSION_LINES_MIN):
+    """Yields what the campaign did not test, in at most `room` lines."""
+    lists = dict(goals.lists(goals.LeftOut([run]).facts()))
+    lists.pop(goals.STILL_SEARCHING, None)
+    not_run = lists.pop(goals.NOT_RUN, None)
+    room -= bool(not_run)
+    listed = list(lists) if len(lists) <= room else list(lists)[:room - 1]
+    each = max(room // max(len(lists), 1), 1)
+    for title in listed:
+        yield from fitted(title, lists.pop(title), each)
+    if lists:
+        yield "; ".join(f"{title}: {len(items)}" for title, items in lists.items())
+    if not_run:
+        yield fitted(goals.NOT_RUN, not_run, 1)[0] + " (to add them: --engines all)" * has_more_engines
+
+
+def result(run, verdict, failed):
     """Yields what decides the exit code, the gravest last."""
     for gap in goals.LeftOut([run]).required():
         yield (f"{colours.bad('COVERAGE GOAL NOT REACHED')}: {gap.goal} "
                f"(expected within {gap.enough:,} eligible actions of the "
                f"{gap.backend})")
-    yield from failed.values()
-    known = len(set(run["fell"]) - set(red))
-    again = (f"; {wording.count(known, 'known violation')} seen again"
-             if known else "")
-    if doubts:
-        yield f"{colours.bad('Inconclusive')}: {'; '.join(doubts)}{'' if red else again}"
-    if not red:
-        if not doubts:
-            yield colours.good("No new violations") + again
-        return
-    outside = sum(not record["inside_atlas"] for record in red.values())
-    states = [falls.state(record, [run["campaign"]]) for record in red.values()]
-    yield colours.bad(wording.failures(states, outside)) + again
-    for name, record in red.items():
-        yield from fall(store, name, record, run["campaign"])
-    if outside:
-        yield wording.OUTSIDE_EXPLAINED
+    yield from (text for name, text in failed.items() if name not in verdict.failing)
+    if run["how"] == runs.INTERRUPTED:
+        yield f"{colours.bad('INTERRUPTED')}: the campaign stopped early"
+    if verdict.word == "green":
+        first, semicolon, rest = verdict.sentence.partition(";")
+        yield colours.good(first.capitalize()) + semicolon + rest
+    else:
+        yield f"{colours.bad(wording.VERDICTS[verdict.word])}: {verdict.sentence}"
 
 
-def words(store, run, red, failed, doubts, counters):
+def words(store, campaign, run, verdict, counters):
     """Yields the lines."""
-    command = ["campaign", run["mode"], *run["options"]]
-    judged = list(verdict(store, run, red, failed, doubts))
-    if red and run["build"].get("state_machine"):
-        yield from (*judged, "")
-        judged = []
-    yield f"{run['build']['version']}: {shlex.join(command)}"
-    yield textwrap.fill(ACTION, shutil.get_terminal_size().columns - 1)
-    yield ""
-    yield from work(run)
-    yield from reached(run, counters)
-    yield ""
-    if gaps := list(left_out(run)):
-        yield from (*gaps, "")
-    yield from judged
-    number, count = run["shard"]
-    shard = f", shard {number} of {count}" if count > 1 else ""
-    yield (f"\ncampaign {run['campaign']}, --seed {run['start']}{shard}\n"
-           f"HTML report: {called.CAMPAIGN} report{store.option()}")
+    for text in failure.texts(store, verdict.failing):
+        yield from (text, "")
+    lines = list(done(run))
+    yield from lines
+    if counters:
+        yield from counted(run)
+    if not verdict.failing:
+        yield from left_out(run, campaign.plan.has_more_engines,
+                            max(LINES_MAX - len(lines) - 2, OMISSION_LINES_MIN))
+    yield from result(run, verdict, campaign.failed)
+    if not verdict.failing:
+        yield f"HTML report: {called.from_here(called.CAMPAIGN)} report{store.option()}"

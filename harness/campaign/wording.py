@@ -1,6 +1,7 @@
 """Phrases that the terminal output and the reports share."""
 
 import re
+from collections.abc import Collection
 from typing import Any
 
 from harness.campaign import falls, sightings
@@ -13,6 +14,8 @@ OUTSIDE = "outside the fault model"
 OUTSIDE_EXPLAINED = ("A run outside the fault model has settings that break "
                      "Raft's assumptions. A violation in such a run is not "
                      "evidence of a bug.")
+OWN_COUNTS = "What your code went through"
+SIMULATOR_DETAILS = "Engines and coverage of the simulator"
 # The keys are the values that stores and report.json hold.
 VERDICTS = {"green": "Passed", "red": "Failed", "unfit": "Inconclusive"}
 STATES = {falls.NEW: "new", falls.KNOWN: "known", falls.FIXED: "fixed",
@@ -63,11 +66,13 @@ def headline(record: dict[str, Any]) -> str:
     return line if len(line) <= HEADLINE_MAX else line[:HEADLINE_MAX - 1] + "…"
 
 
+def labels(record: dict[str, Any]) -> str:
+    """Marks a violation that is black-box or outside the fault model."""
+    return f" [{BLACK_BOX}]" * falls.is_black_box(record) + f" [{OUTSIDE}]" * (not record["inside_atlas"])
+
+
 def title(record: dict[str, Any]) -> str:
-    """The headline, labelled if it is black-box or outside the fault model."""
-    level = f" [{BLACK_BOX}]" if falls.is_black_box(record) else ""
-    return headline(record) + level + ("" if record["inside_atlas"]
-                                       else f" [{OUTSIDE}]")
+    return headline(record) + labels(record)
 
 
 def failures(states: list[str], outside: int) -> str:
@@ -87,7 +92,7 @@ def failures(states: list[str], outside: int) -> str:
     return f"{phrase}, {'all ' if outside > 1 else ''}{OUTSIDE}"
 
 
-def damage(files: set[str]) -> str:
+def damage(files: Collection[str]) -> str:
     return ("the store had damaged files, so results may be missing: "
             + ", ".join(sorted(files)))
 

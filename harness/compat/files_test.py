@@ -95,8 +95,9 @@ class FilesTest(unittest.TestCase):
         campaign_store.unpack(fixture, store)
         self.assertEqual(campaign_store.summary(self.programs, store),
                          json.loads((fixture / "summary.json").read_text()))
-        for code, listed in ((0, fixture / "acknowledged_names.txt"),
-                             (0, fixture / "acknowledged_signatures.txt"), (1, "/dev/null")):
+        # The exception ends most runs, so even an acknowledged one gives no pass.
+        for code, listed in ((3, fixture / "acknowledged_names.txt"),
+                             (3, fixture / "acknowledged_signatures.txt"), (1, "/dev/null")):
             done = self.programs.expect(
                 code, "ci/campaign", "--program", self.programs.path("throwing_counter"),
                 "--store", store, "--seed", 2, "--jobs", 1, "--steps", 300, *COUNTER_OPTIONS,

@@ -10,6 +10,8 @@ import subprocess
 import sys
 import threading
 
+from harness.support import pipes
+
 POLITE_SECONDS = 10
 
 _lock = threading.Lock()
@@ -27,6 +29,7 @@ def interruptible():
 def run_tool(name, main):
     """Runs a command. Whoever interrupts it hears that in a line."""
     interruptible()
+    pipes.outlast_readers()
     try:
         main()
     except KeyboardInterrupt:

@@ -1,4 +1,4 @@
-"""Short forms of counts and durations."""
+"""Short forms of counts, durations and lines."""
 
 
 def short(number):
@@ -14,3 +14,8 @@ def duration(seconds):
     hours, minutes = seconds // 3600, seconds // 60 % 60
     return (f"{hours}h{minutes:02}m" if hours else
             f"{minutes}m{seconds % 60:02}s" if minutes else f"{seconds}s")
+
+
+def abridged(line: str, most: int) -> str:
+    """Keeps both ends of a line with more than `most` characters."""
+    return line if len(line) <= most else f"{line[:most // 2]} ... {line[-most // 2:]}"

@@ -4,7 +4,7 @@ import json
 import shutil
 import sys
 
-from harness.campaign import (finish, firsts, fix_search, goals, subject,
+from harness.campaign import (finish, firsts, fix_search, goals, runs, subject,
                               summary, verdict)
 from harness.campaign.begin import begin
 from harness.campaign.build import built_program
@@ -40,12 +40,16 @@ def without_command(words):
             for before, word in zip(["", *words], words)]
 
 
-def plan_of(options, words, mode, rows):
+def plan_of(options, words, rows, program, engines):
+    offered = table.offered(rows, program)
+    idle = set(offered) - {engine.target or engine.name for engine in engines}
+    has_more = not choose.wants_all(options) and any(
+        rows[name].use is table.Use.LONG for name in idle)
     return Plan(seconds=options.seconds, jobs=options.jobs, start=options.seed,
                 shard=options.shard, runs=options.runs,
-                actions=options.actions, mode=mode,
+                actions=options.actions, mode=options.mode,
                 until_violation=options.until_violation,
-                options=without_command(words), offered=table.distinct(rows),
+                options=without_command(words), offered=offered, has_more_engines=has_more,
                 settings=fix_search.settings_of(options.rest).set)
 
 
@@ -89,16 +93,14 @@ def conclude(store, program, campaign, options, judge, statuses, worsened):
     if campaign.stopped:
         firsts.postpone(store, first, campaign.name)
     run = campaign.close(told=red, excused=set(before) - set(red))
-    doubts = list(verdict.doubts([run], store.damaged))
-    if "store" in campaign.failed:
-        doubts.insert(0, "the store cannot be written")
+    judged = verdict.judge([run], store.falls(), store.damaged, planned=run["shard"][:1])
     if options.json:
-        lines = [json.dumps({**run, **goals.LeftOut([run]).facts(), "doubts": doubts})]
+        lines = [json.dumps({**run, **goals.LeftOut([run]).facts(), "doubts": judged.doubts,
+                             "verdict": judged.word, "sentence": judged.sentence})]
     else:
-        lines = summary.words(store, run, red, campaign.failed, doubts,
-                              options.counters)
+        lines = summary.words(store, campaign, run, judged, options.counters)
     tell(sys.stdout, *lines)
-    return finish.exit_code(red, run, doubts)
+    return judged.exit_code(interrupted=run["how"] == runs.INTERRUPTED)
 
 
 def split(words):
@@ -116,13 +118,15 @@ def campaign(parser, words, mode, pick, judge=lambda _, red: red,
     returns the known violations that fail it anyway."""
     ours, flags = split(words)
     options, rest = parser.parse_known_args(ours)
-    options.flags, options.rest = flags, rest
+    options.flags, options.rest, options.mode = flags, rest, mode
     progress = Progress()
     try:
         if options.subject is not None and mode != "batch":
             raise Refused("only the mode `batch` takes --subject")
+        choose.announce_build(options, progress.say)
         store, program = open_store(options, progress.say)
-        progress.store = store
+        if options.seconds >= choose.LONG_SECONDS:
+            progress.store = store
         if options.out:
             usable_folder(options.out)
         if program:
@@ -138,8 +142,8 @@ def campaign(parser, words, mode, pick, judge=lambda _, red: red,
         statuses = {}
         with cut_short(early.append):
             statuses = begin(store, program, engines, progress.say)
-        running = Campaign(store, plan_of(options, words, mode, rows), engines,
-                           program.build, progress)
+        running = Campaign(store, plan_of(options, words, rows, program, engines),
+                           engines, program.build, progress)
     except (Refused, choose.Unknown, OSError) as refused:
         print(f"{parser.prog}: {refused}", file=sys.stderr)
         return finish.REFUSED

@@ -18,7 +18,8 @@ Exit codes:
          that the file does not list
     2    bad usage or input
     3    inconclusive: an engine failed, the disk was full, a file of the
-         store was damaged, or a required coverage goal was not reached
+         store was damaged, a required coverage goal was not reached, or
+         known violations ended most runs
     130  interrupted before the campaign started"""
 
 
@@ -93,9 +94,9 @@ def parser_of_campaigns(description, usual="1m"):
                         "`rapidcheck`, `explore` (the model checker), or a fuzz "
                         "target (TARGET-fast omits the sanitizers, TARGET-afl "
                         "uses AFL++). `strategies`, `fuzz` and `lin` name "
-                        "groups. Default: the strategies, `guided` and `node`; with "
-                        "--for 10m or more, also `server`, `rapidcheck`, `explore` and "
-                        "the fuzz targets that are already built")
+                        "groups, and `all` every engine that can run. Default: the "
+                        "strategies, `guided`, `node`, `rapidcheck` and `explore`; with "
+                        "--for 10m or more, also `server` and the fuzz targets")
     parser.add_argument("--strategy", help="run only this strategy")
     parser.add_argument("--runs", type=units.count, default=0, metavar="N",
                         help="stop after N runs")

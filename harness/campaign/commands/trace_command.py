@@ -5,8 +5,8 @@ import itertools
 import subprocess
 import sys
 
-from harness.campaign import (bisect, called, falls, finish, promote, subject,
-                              wording)
+from harness.campaign import (attempts, bisect, called, falls, finish, promote,
+                              subject)
 from harness.campaign.build import built_program, require_checkout
 from harness.campaign.commands.opening import open_store
 from harness.campaign.commands.options import (add_minimize_for, add_program,
@@ -40,17 +40,10 @@ def find(store, beginning):
 
 
 def tell(store, name, record):
-    night = overview.last_night(store.runs())
+    night = attempts.of_latest_campaign(store.runs().values())
     row = overview.row_of_fall(store, name, record, night)
-    print(f"{row['title']}\n{wording.STATES[row['state']]}: "
-          f"{overview.history_of(row)}")
-    if not row["inside_atlas"]:
-        print(wording.OUTSIDE_EXPLAINED)
+    print(f"{row['heading']}:\n{row['account']}\n\n{overview.history_of(row)}")
     print(f"First run: {row['command']}")
-    if row["evidence"].strip() not in row["title"]:
-        print(row["evidence"])
-    if row["story"]:
-        print(f"\n{row['story']}")
 
 
 def show(store, program, name, trace):
@@ -160,6 +153,12 @@ def work(options):
     if store.subject() and not tool:
         raise Refused("to replay the trace, name the adapter of "
                       f"{subject.describe(store.subject())} with --subject")
+    if store.program and not options.program:
+        advice = "to replay the trace, name the state machine's program with --program"
+        if options.minimize or options.promote or options.good:
+            raise Refused(advice)
+        print(advice, file=sys.stderr)
+        return finish.GOOD
     is_input = record["kind"] == "input"
     tool = (fuzzer_of(store, record, options.program) if is_input else
             tool or Program(options.program or built_program()))

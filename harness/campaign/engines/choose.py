@@ -1,11 +1,14 @@
 """Selects a campaign's engines from the table, by its command line."""
 
-import dataclasses
+import argparse
+from collections.abc import Callable, Iterable
 
+from harness.campaign import build
 from harness.campaign.engines import table, targets
 from harness.campaign.engines.engine import Engine
-from harness.campaign.engines.models import EXPLORE
+from harness.campaign.engines.models import EXPLORE, why_not_the_explorer
 from harness.campaign.engines.properties import RAPIDCHECK, why_not_rapidcheck
+from harness.campaign.engines.shared_options import only_for_run
 from harness.campaign.engines.strategies import (
     GUIDED,
     NODE,
@@ -15,16 +18,44 @@ from harness.campaign.engines.strategies import (
     why_not_the_node,
     why_not_the_server,
 )
-from harness.campaign.engines.table import FUZZ, STRATEGIES, Unknown, Use
+from harness.campaign.engines.table import ALL, FUZZ, STRATEGIES, Unknown, Use
 from harness.support.installation import HAS_CHECKOUT
 
 LONG_SECONDS = 600        # Campaigns that take all they can get.
+# Each returns why its engine cannot run with a program and options, or None.
+OBSTACLES = {NODE: why_not_the_node, SERVER: why_not_the_server,
+             EXPLORE: why_not_the_explorer, RAPIDCHECK: why_not_rapidcheck}
+Say = Callable[[str], None]
+
+
+def builds_everything(options: argparse.Namespace) -> bool:
+    """Whether a campaign without --engines builds all engines."""
+    return (HAS_CHECKOUT and options.seconds >= LONG_SECONDS and options.mode == "batch"
+            and not (options.engines or options.program or options.rest)
+            and options.strategy is None and options.subject is None)
+
+
+def wants_all(options: argparse.Namespace) -> bool:
+    return builds_everything(options) or (options.strategy is None and ALL in (options.engines or ()))
+
+
+def announce_build(options: argparse.Namespace, say: Say) -> None:
+    if builds_everything(options):
+        say("A campaign of 10 minutes or more first builds the server simulation and the "
+            "fuzz targets. That takes minutes, which do not count against --for.")
+
+
+def context_of(store, program, options, run_options):
+    return table.Context(
+        program, store, run_options, options.flags,
+        large_models=options.seconds >= LONG_SECONDS or EXPLORE in (options.engines or ()))
 
 
 def requested(rows, options):
-    """The engines that --strategy or --engines names. Raises Unknown."""
+    """The engines that --strategy or --engines names, apart from `all`. Raises
+    Unknown."""
     if options.strategy is None:
-        return table.expand(rows, options.engines or [])
+        return table.expand(rows, [name for name in options.engines or () if name != ALL])
     strategies = table.members(rows, STRATEGIES)
     if options.strategy not in strategies:
         raise Unknown(f"--strategy: unknown strategy {options.strategy}; "
@@ -32,26 +63,36 @@ def requested(rows, options):
     return [options.strategy]
 
 
-def default_engines(context, say):
-    """The engines of the default campaign, without those of a long one."""
-    rows = table.simulator_rows(context.program)
-    names = table.with_use(rows, Use.ALWAYS)
-    if reason := why_not_the_node(context.program, context.run_options):
-        say(f"not running the engine {NODE}: {reason}")
-        names.remove(NODE)
-    return [rows[name].make(context) for name in names]
+def obstacle(name: str, context: table.Context) -> str | None:
+    return OBSTACLES[name](context.program, context.run_options) if name in OBSTACLES else None
 
 
-def long_engines(rows, context):
-    """What a long campaign adds without building anything."""
-    labels = {name: rows[name].label for name in table.members(rows, FUZZ)}
-    built = targets.built_already(labels) if labels else {}
-    context = dataclasses.replace(context, binaries=built)
-    return [rows[name].make(context) for name in table.with_use(rows, Use.LONG)
-            if name in built or not rows[name].label]
+def possible(rows: table.Table, names: Iterable[str], context: table.Context, say: Say) -> list[str]:
+    """Leaves out the engines that cannot run, and reports why."""
+    found = []
+    for name in names:
+        if reason := obstacle(name, context):
+            say(f"not running the engine {name}: {reason}")
+        else:
+            found.append(name)
+    if any(rows[name].label for name in found) and (reason := build.why_no_fuzzers()):
+        say(f"not running the fuzz targets: {reason}")
+        return [name for name in found if not rows[name].label]
+    return found
 
 
-def reserve_for_slow_engines(engines: list[Engine]) -> None:
+def usual_names(rows: table.Table, context: table.Context, is_long: bool, say: Say) -> list[str]:
+    """The engines of a campaign without --engines, apart from the fuzz targets."""
+    names = [name for name in table.offered(rows, context.program)
+             if not rows[name].label and (is_long or rows[name].use is Use.ALWAYS)]
+    if unshared := only_for_run(context.run_options):
+        for name in (EXPLORE,) if is_long else (EXPLORE, RAPIDCHECK):
+            say(f"not running the engine {name}: it does not take {', '.join(unshared)}")
+            names.remove(name)
+    return possible(rows, names, context, say)
+
+
+def reserve_for_slow_engines(engines: list[Engine], is_long: bool) -> list[Engine]:
     """Gives time to engines that cannot earn it, at the cost of `guided`.
 
     The model checker reports no coverage. A fuzzer of whole clusters soon reaches
@@ -60,63 +101,47 @@ def reserve_for_slow_engines(engines: list[Engine]) -> None:
     explorers = [engine for engine in engines if engine.name == EXPLORE]
     fuzzers = [engine for engine in engines
                if targets.runs_clusters(engine.target or "")]
-    for group, part in ((explorers, 0.03), (fuzzers, 0.07)):
+    for group, part in ((explorers, 0.03), (fuzzers, 0.07)) if is_long else ():
         for engine in group:
             engine.reserved, engine.reserved_on_average = part / len(group), True
     for engine in engines:
         if engine.name == GUIDED and (explorers or fuzzers):
-            engine.reserved /= 2
+            engine.reserved = 0.25 if is_long else 0.4
+    return engines
 
 
-def advise(rows, engines, say):
-    """Prints how to run the engines that only a long campaign has."""
-    names = {engine.name for engine in engines}
-    out = [name for name in table.distinct(rows)
-           if rows[name].use is Use.LONG and name not in names]
-    fuzzers = table.members(rows, FUZZ)
-    everything = ",".join([STRATEGIES, *(
-        name for name in table.distinct(rows) if not rows[name].groups)])
-    if out and not HAS_CHECKOUT:
-        say(f"to run all engines, use --engines {everything}; not running: "
-            f"{', '.join(out)}")
-    elif out:
-        if set(fuzzers) <= set(out):
-            out = [*(name for name in out if name not in fuzzers),
-                   f"all {len(fuzzers)} fuzz targets"]
-        say(f"to run all engines, use --engines {everything},{FUZZ} (the first "
-            f"build of the fuzz targets is slow); not running: {', '.join(out)}")
+def default_engines(context, say):
+    """The engines of the default campaign, without those of a long one."""
+    rows = table.simulator_rows(context.program) | table.command_rows()
+    return reserve_for_slow_engines(
+        [rows[name].make(context) for name in usual_names(rows, context, False, say)], False)
 
 
 def choose(store, program, options, run_options, say):
     """The engines of a campaign."""
     rows = table.rows(program)
-    context = table.Context(program, store, run_options, options.flags)
-    names = requested(rows, options)
+    context = context_of(store, program, options, run_options)
+    is_long = options.seconds >= LONG_SECONDS
+    takes_all = wants_all(options)
+    names, built = requested(rows, options), {}
     if drive_of(run_options) in SERVER_DRIVES:
         if set(names) - {SERVER}:
             raise Unknown(f"only the engine {SERVER} runs drive={SERVER}")
-        names = [SERVER]
-    is_long = not names and options.seconds >= LONG_SECONDS
-    for name, why_not in ((RAPIDCHECK, lambda: why_not_rapidcheck(program)),
-                          (SERVER, lambda: why_not_the_server(program, run_options))):
-        if (is_long or name in names) and (reason := why_not()):
-            if names:
-                raise Unknown(f"--engines {name}: {reason}")
-            say(f"not running the engine {name}: {reason}")
-            del rows[name]
-    if names:
-        if NODE in names and (reason := why_not_the_node(program, run_options)):
-            raise Unknown(f"--engines {NODE}: {reason}")
-        context.binaries = table.build(rows, names)
-        engines = [rows[name].make(context) for name in names]
-    else:
-        engines = default_engines(context, say)
-        if is_long and not run_options:
-            engines += long_engines(rows, context)
-        elif is_long:
-            engines += [rows[name].make(context) for name in (SERVER, RAPIDCHECK)
-                        if name in rows]
-        advise(rows, engines, say)
-    if options.seconds >= LONG_SECONDS:
-        reserve_for_slow_engines(engines)
-    return engines
+        names, takes_all = [SERVER], False
+    for name in names:
+        # A --program of release 0.4.0 or earlier explores only the stored models.
+        is_older = name == EXPLORE and not program.takes(EXPLORE, "--from-runs")
+        if not is_older and (reason := obstacle(name, context)):
+            raise Unknown(f"--engines {name}: {reason}")
+    if takes_all:
+        rest = [name for name in table.offered(rows, program) if name not in names]
+        names += possible(rows, rest, context, say)
+    elif not names:
+        names = usual_names(rows, context, is_long, say)
+        labels = {name: rows[name].label for name in table.offered(rows, program)
+                  if FUZZ in rows[name].groups}
+        if is_long and labels and not run_options:
+            built = targets.built_already(labels)
+    context.binaries = table.build(rows, names) | built
+    return reserve_for_slow_engines(
+        [rows[name].make(context) for name in (*names, *built)], is_long)

@@ -15,6 +15,8 @@ from harness.campaign import called, seeds
 from harness.campaign.keys.signatures_030 import upgraded
 from harness.campaign.program import last_json
 
+INTERRUPTED = "the search was interrupted"  # The reason in a search's record.
+
 
 @dataclasses.dataclass
 class Budget:
@@ -44,10 +46,16 @@ class Fell:
     black_box: bool = False  # Of a subject: its users would notice.
     story: str = None        # If minimization cannot explain it.
     took: int = 0            # Actions of its slice until then. 0: all of them.
+    in_calls: int = 0        # How many of `times` were runs of calls alone.
 
     def __post_init__(self):
         # --program may name a build of 0.3.0.
         self.signature = upgraded(self.signature)
+
+
+def is_black_box(program, violation):
+    """Only a subject's violations have levels."""
+    return "subject" in program.build and violation.get("level") == "black-box"
 
 
 def fell_in(program, path):
@@ -59,7 +67,7 @@ def fell_in(program, path):
     return Fell(fell["signature"], "schedule", report["inside_atlas"],
                 report["seed"], f"{called.RAFTPROOF} replay {path.name}",
                 fell["evidence"], exhibit=path,
-                black_box=fell.get("level") == "black-box")
+                black_box=is_black_box(program, fell))
 
 
 @dataclasses.dataclass
@@ -70,7 +78,11 @@ class Outcome:
     edges: int = 0      # That a fuzzer reached.
     end: int = None     # The seed after the last that was run.
     committed: int = 0  # Entries.
+    histories: int = 0  # That were checked for linearizability.
     undecided: int = 0  # Histories.
+    calls: int = 0      # Runs of a state machine's calls alone. Not in `runs`.
+    states: int = 0     # That the model checker explored.
+    models: int = 0     # That it completed.
     milestones: dict = dataclasses.field(default_factory=dict)
     could: dict = dataclasses.field(default_factory=dict)
     ignored: list = ()  # Invariants and signatures that were not checked.
@@ -85,6 +97,7 @@ class Outcome:
     falls: list = dataclasses.field(default_factory=list)
     died: str = ""      # How the engine itself ended, if not in good order.
     idle: bool = False  # None of its actions had an effect.
+    doubt: str = ""     # Another reason why its own verdict is inconclusive.
     # The requested settings that it cannot use, each with the reason.
     ineffective: dict = dataclasses.field(default_factory=dict)
     backend: str = ""   # Of its goals, if its engine has none.
@@ -95,12 +108,20 @@ class Outcome:
         self.milestones = dict.fromkeys(report.get("search", {}).get("reached", ()), 1)
         self.could = {goal: [0, 0] for goal in (*self.milestones, *report.get("not_reached", ()))}
 
-    def add_record(self, report):
+    def add_record(self, report, is_bounded=False):
         """Adds the record of a search (harness/trace/verdict/search_record.h).
-        Older releases lack some of its keys."""
+        Older releases lack some of its keys. A search that `is_bounded` may stop
+        at any limit; the others only when the campaign interrupts them."""
         record = report.get("search", {})
-        self.idle = record.get("applied_actions") == 0
+        self.idle = record.get("applied_actions") == 0 and not (self.calls and not self.runs)
         self.ineffective = record.get("ineffective", {})
+        self.histories = record.get("histories", 0)
+        self.undecided = record.get("undecided_histories", self.undecided)
+        if record.get("verdict") == "inconclusive":
+            is_explained = (record["applied_actions"] == 0 or self.ineffective
+                            if record["ended_by_itself"] else
+                            is_bounded or record["reason"] == INTERRUPTED)
+            self.doubt = "" if is_explained else record["reason"]
         self.ignored = [*report.get("ignored", ()),
                         *(f"--without {name}" for name in report.get("without", ()))]
         return self

@@ -16,10 +16,11 @@ from harness.campaign.engines.engine import (Engine, Fell, Outcome, fell_in,
                                              last_words)
 from harness.campaign.engines.libfuzzer_log import figures_of
 from harness.campaign.engines.stored_corpus import StoredCorpus
-from harness.campaign.engines.targets import runs_clusters, target_of
+from harness.campaign.engines.targets import runs_clusters, runs_the_core, target_of
 from harness.campaign.keys import messages
 from harness.campaign.program import build_of
 from harness.support import fuzz_coverage
+from harness.support.formatting import abridged
 from harness.support.paths import ROOT
 from harness.support.ran import call
 
@@ -44,6 +45,12 @@ KINDS = (  # The first that fits says how it died.
 )
 # What a check says before it ends a target: RAFT_CHECK, and those of targets.
 CHECK = re.compile(r"^(?:  what\(\): +|\w+_fuzz: )(.+)", re.M)
+# The first and the last line of a report of libFuzzer or a sanitizer.
+REPORT = re.compile(r"^.*(?:ERROR: (?:libFuzzer|\w+Sanitizer)|: runtime error: )", re.M)
+SUMMARY = re.compile(r"^SUMMARY: .*", re.M)
+CHATTER = re.compile(r"^(?:INFO: |Running: |Executed |Dictionary: |so far |searched \d|replayed \d|=+$).*\n", re.M)
+OWN_WORDS_MAX, FRAME_MAX = 2000, 300  # Characters.
+REPORT_LINES_MAX = 40
 NUMBER = re.compile(r"0x[0-9a-f]+|\d+")
 OURS = re.compile(r"(?:^|/)((?:raft|harness|invariants)/\S+)$")
 
@@ -82,19 +89,29 @@ def signature_of(target, errors):
     return f"{target}: {' < '.join(said)}"
 
 
+def cause_in(errors: str) -> str:
+    """The part of a failed target's output that explains the failure: its own last
+    words, and the start and the summary of the report that follows them."""
+    report = REPORT.search(errors)
+    at = report.start() if report else len(errors)
+    own = CHATTER.sub("", fuzz_coverage.PROGRESS.split(errors[:at])[-1])
+    said = [*CHECK.finditer(own)]
+    own = own[said[-1].start():][:OWN_WORDS_MAX] if said else own[-OWN_WORDS_MAX:]
+    summary = SUMMARY.search(errors, at)
+    stacks = errors[at:summary.start() if summary else None].split("\n")[:REPORT_LINES_MAX]
+    lines = [own.strip("\n"), *(abridged(line, FRAME_MAX) for line in stacks),
+             summary[0] if summary else ""]
+    return "\n".join(filter(None, lines))
+
+
 def flags_of(name, folder=ROOT / "ci/oss-fuzz"):
-    """The dictionary and the options of a target, which OSS-Fuzz gets, too:
-    schedule.options is for all of schedule_*."""
-    flags = []
-    for path in sorted(folder.glob("*.dict")):
-        if name.startswith(f"{path.stem}_"):
-            flags.append(f"-dict={path}")
-    for path in sorted(folder.glob("*.options")):
-        if name.startswith(f"{path.stem}_"):
-            parser = configparser.ConfigParser()
-            parser.read(path)
-            flags += [f"-{key}={value}"
-                      for key, value in parser["libfuzzer"].items()]
+    """The dictionary and the options of a target, which OSS-Fuzz gets, too."""
+    words = folder / f"{name.removesuffix('_fuzz')}.dict"
+    flags = [f"-dict={words}"] if words.exists() else []
+    if runs_clusters(name):
+        parser = configparser.ConfigParser()
+        parser.read_string((folder / "cluster.options").read_text())
+        flags += [f"-{key}={value}" for key, value in parser["libfuzzer"].items()]
     return flags
 
 
@@ -183,13 +200,13 @@ class Fuzzer(Engine):
 
     def fell(self, path, errors):
         # `raftproof` takes every input without segments for one of the core.
-        if self.target.startswith("schedule") or (
+        if runs_the_core(self.target) or (
                 runs_clusters(self.target) and
                 path.read_bytes().startswith(b"raftproof-schedule")):
             if fell := fell_in(self.program, path):
                 return fell
         return Fell(signature_of(self.target, errors), "input", True, 0,
-                    f"{self.name} FILE", errors[-4000:], exhibit=path)
+                    f"{self.name} FILE", cause_in(errors), exhibit=path)
 
     def shortened(self, path, signature, out):
         """The bytes of a shorter input that falls in the same way, or its own.

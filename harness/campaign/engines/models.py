@@ -1,24 +1,28 @@
-"""The model checker as an engine. It first completes the large models, each
-slice going on where the last one stopped. Then it searches from states of random
-runs, which each slice draws from its own seeds."""
+"""The model checker as an engine. It first completes stored models, each slice
+going on where the last one stopped. Then it searches from states of random runs,
+which each slice draws from its own seeds."""
 
 import contextlib
 import pathlib
+import re
 import shlex
 import time
+from collections.abc import Sequence
 from typing import Any
 
 from harness.campaign import called, records
 from harness.campaign.engines.engine import (
+    INTERRUPTED,
     Budget,
     Engine,
     Fell,
     Outcome,
+    is_black_box,
     last_words,
     report_in,
 )
 from harness.campaign.engines.shared_options import shared_options
-from harness.campaign.engines.strategies import backend_for, died
+from harness.campaign.engines.strategies import BAD_USAGE, backend_for, died, refusal_of
 from harness.support.installation import HAS_CHECKOUT
 from harness.support.paths import ROOT
 
@@ -26,26 +30,46 @@ EXPLORE = "explore"
 MEMORY = "2G"
 STALE_SECONDS = 86400  # Until the checkpoints of other builds go.
 
+# The models up to this size take a few seconds together.
+SMALL_STATES_MAX = 25_000
+
+
+def stored_models(large: bool) -> list[pathlib.Path]:
+    """The small models by size, and then the large ones if asked."""
+    sizes = {path: int(found[1]) for path in ROOT.glob("corpus/models/small/*.model")
+             if (found := re.search(r"^states=(\d+)", path.read_text(), re.MULTILINE))}
+    small = sorted((path for path in sizes if sizes[path] <= SMALL_STATES_MAX),
+                   key=lambda path: (sizes[path], path))
+    return small + (sorted(ROOT.glob("corpus/models/large/*.model")) if large else [])
+
+
+def why_not_the_explorer(program: Any, run_options: Sequence[str]) -> str | None:
+    if not program.takes(EXPLORE, "--from-runs"):
+        return "this program cannot explore from states of runs"
+    options = shared_options(program, run_options)
+    return refusal_of(program, options, (EXPLORE, "--from-runs", "1", "--states", "1")) if options else None
+
 
 class Explorer(Engine):
     """Proving that nothing falls is no discovery: it has its floor of the time.
     What is unfinished lies in the store's work/, for this build alone.
 
-    Without a store, or with `models=[]`, it only draws starting states. So it
+    Without a store or without `models`, it only draws starting states. So it
     does with options or for a state machine, which the models do not describe."""
     name = EXPLORE
     can_isolate = True
     floor_only = True
+    reserved = 0.08
+    reserved_on_average = True
 
-    def __init__(self, store, program, models=None, run_options=()):
+    def __init__(self, store, program, models=(), run_options=()):
         self.options = shared_options(program, run_options)
         self.store, self.program = store, program
         self.models = []
         self.model = None  # Of the running slice. None: slices draw starts.
         if store is None or self.options or program.has_state_machine:
             return
-        self.models = models if models is not None else sorted(
-            (ROOT / "corpus/models/large").glob("*.model"))
+        self.models = list(models)
         self.folder = store.path / "work/explored" / program.build["sum"]
         self.folder.mkdir(parents=True, exist_ok=True)
         self.folder.touch()
@@ -54,25 +78,28 @@ class Explorer(Engine):
                 if other.stat().st_mtime < time.time() - STALE_SECONDS:
                     store.remove_work(other)
 
+    def file(self, model: pathlib.Path, ending: str) -> pathlib.Path:
+        """A small and a large model may have the same name."""
+        return self.folder / f"{model.parent.name}-{model.stem}.{ending}"
+
     def unfinished(self):
         """Models with states left, the one that was least worked on first."""
         def worked(model):
             path = self.checkpoint(model)
             return path.stat().st_mtime if path.exists() else 0
         return sorted((model for model in self.models
-                       if not any((self.folder / f"{model.stem}.{end}").exists()
+                       if not any(self.file(model, end).exists()
                                   for end in ("done", "incomplete"))),
                       key=worked)
 
     def incomplete(self) -> list[str]:
         """The models that this build has given up, each with the reason."""
-        paths = [self.folder / f"{model.stem}.incomplete"
-                 for model in self.models]
-        return [f"{path.stem} ({path.read_text().strip()})"
-                for path in paths if path.exists()]
+        paths = {model: self.file(model, "incomplete") for model in self.models}
+        return [f"{model.stem} ({path.read_text().strip()})"
+                for model, path in paths.items() if path.exists()]
 
     def close(self, end: str, text: str) -> None:
-        (self.folder / f"{self.model.stem}.{end}").write_text(text + "\n")
+        self.file(self.model, end).write_text(text + "\n")
         self.checkpoint(self.model).unlink(missing_ok=True)
 
     @property
@@ -89,11 +116,11 @@ class Explorer(Engine):
         return not self.can_draw and not self.unfinished()
 
     def checkpoint(self, model):
-        return self.folder / f"{model.stem}.checkpoint"
+        return self.file(model, "checkpoint")
 
     def counted(self, model):
-        """The record of how many transitions its checkpoint has."""
-        return self.folder / f"{model.stem}.json"
+        """The record of how many states and transitions its checkpoint has."""
+        return self.file(model, "json")
 
     def command(self, budget, folder):
         self.model = next(iter(self.unfinished()), None)
@@ -114,7 +141,7 @@ class Explorer(Engine):
             return []
         file = self.checkpoint(self.model)
         counted = file.exists() and self.store.read(self.counted(self.model))
-        self.before = counted["transitions"] if counted else 0
+        self.before = {"states": 0, "transitions": 0} | (counted or {})
         goes_on = ["--resume", str(file)] if file.exists() else []
         return ["--checkpoint", str(file), *goes_on]
 
@@ -125,21 +152,29 @@ class Explorer(Engine):
             return self.death(budget, folder, code)
         first = budget.seeds[0]
         if self.model:
-            outcome = Outcome(end=first + 1, actions=self.advance(report))
+            outcome = self.advance(report, first + 1)
         else:
             drawn = report["from_runs"]
             outcome = Outcome(
-                end=first + drawn["seeds"], runs=drawn["seeds"],
+                end=first + drawn["seeds"], runs=drawn["seeds"], states=report["states"],
                 actions=report["transitions"] + drawn["run_actions"])
             outcome.add_goals(report, backend_for(self.program, self.options))
         outcome.incomplete = self.incomplete()
-        outcome.add_record(report)
+        outcome.add_record(report, is_bounded=True)
+        if outcome.doubt:  # Other engines may still earn a pass.
+            what = self.model.stem if self.model else "states of runs"
+            outcome.incomplete = [*outcome.incomplete, f"{what} ({outcome.doubt})"]
+            outcome.doubt, outcome.idle = "", True
         if report["verdict"] == "fell":
             seed = 0 if self.model else outcome.end - 1
             outcome.falls = [self.fell(report, folder, seed)]
         return outcome
 
     def death(self, budget: Budget, folder: pathlib.Path, code: int) -> Outcome:
+        if self.model and code == BAD_USAGE and not self.checkpoint(self.model).exists():
+            # A --program of an earlier release may lack a setting of the model.
+            self.close("incomplete", last_words(folder, 1))
+            return Outcome(end=budget.seeds[0] + 1, incomplete=self.incomplete())
         if self.model:
             # A checkpoint that it cannot read must not stop it for ever.
             self.checkpoint(self.model).unlink(missing_ok=True)
@@ -148,18 +183,20 @@ class Explorer(Engine):
             f"explore {signature}", "died", True, 0, self.again(*budget.seeds),
             words, replays=False)])
 
-    def advance(self, report: dict[str, Any]) -> int:
-        """Records a slice of a stored model. Returns its transitions."""
-        made = report["transitions"] - self.before
-        records.write(self.counted(self.model),
-                      {"transitions": report["transitions"]})
+    def advance(self, report: dict[str, Any], end: int) -> Outcome:
+        """Records a slice of a stored model."""
+        outcome = Outcome(end=end, actions=report["transitions"] - self.before["transitions"],
+                          states=report["states"] - self.before["states"],
+                          models=int(report["verdict"] == "all"))
+        records.write(self.counted(self.model), {key: report[key] for key in self.before})
         if report["verdict"] != "undecided":
             self.close("done", f"{report['states']} states")
         # With a full memory each slice would still add a little.
-        elif "memory" in report["reason"] or not made:
+        elif "memory" in report["reason"] or not (
+                outcome.actions or report["reason"] == INTERRUPTED):
             self.close("incomplete",
                        f"{report['reason']} at {report['states']} states")
-        return made
+        return outcome
 
     def again(self, first, end):
         words = self.search(first, end)
@@ -174,4 +211,4 @@ class Explorer(Engine):
         return Fell(fell.get("signature", fell["invariant"]), "schedule",
                     shown.get("inside_atlas", True), seed,
                     self.again(seed, seed + 1), fell["evidence"], exhibit=trace,
-                    black_box=fell.get("level") == "black-box")
+                    black_box=is_black_box(self.program, fell))

@@ -5,7 +5,7 @@ import shlex
 from collections.abc import Sequence
 from typing import Any
 
-from harness.campaign import called
+from harness.campaign import called, goals
 from harness.campaign.engines.engine import (
     Budget,
     Engine,
@@ -16,17 +16,24 @@ from harness.campaign.engines.engine import (
     report_in,
 )
 from harness.campaign.engines.shared_options import shared_options
-from harness.campaign.engines.strategies import backend_for, died
+from harness.campaign.engines.strategies import (
+    CORE,
+    backend_for,
+    died,
+    drive_of,
+    refusal_of,
+)
 from harness.campaign.program import Program
 
 RAPIDCHECK = "rapidcheck"
 
 
-def why_not_rapidcheck(program: Program) -> str | None:
-    if program.takes(RAPIDCHECK, "--runs"):
-        return None
-    return (f"{program.path} lacks that command, which needs release 0.6.0 and, for a "
-            "state machine, the component rapidcheck")
+def why_not_rapidcheck(program: Program, run_options: Sequence[str] = ()) -> str | None:
+    if not program.takes(RAPIDCHECK, "--runs"):
+        return ("the program lacks that command, which needs release 0.6.0 and, for a "
+                "state machine, the component rapidcheck")
+    options = shared_options(program, run_options)
+    return refusal_of(program, options, (RAPIDCHECK, "--runs", "1", "--for", "1s")) if options else None
 
 
 class RapidCheck(Engine):
@@ -63,7 +70,9 @@ class RapidCheck(Engine):
                      words, replays=False)])
         outcome = Outcome(runs=report["runs"], actions=report["actions"],
                           end=first + report["runs"])
-        outcome.add_record(report).add_goals(report, backend_for(self.program, self.options))
+        backend = backend_for(self.program, self.options)
+        outcome.add_record(report).add_goals(
+            report, goals.EITHER if backend == CORE and not drive_of(self.options) else backend)
         if row := report["violation"]:
             trace = pathlib.Path(row["trace"])
             replayed = fell_in(self.program, trace)

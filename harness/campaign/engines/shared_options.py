@@ -9,13 +9,23 @@ NAMES = ("subject", "reply-timeout", "set", "ignore", "known", "without", "with"
          "watchdog")
 
 
-def shared_options(program: Program, run_options: Sequence[str]) -> list[str]:
-    """Those that select the cluster and the checks. `run` has accepted them."""
+def parse(run_options: Sequence[str]) -> tuple[argparse.Namespace, list[str]]:
     parser = argparse.ArgumentParser(add_help=False, allow_abbrev=False)
     parser.add_argument("--nodes", dest="set", action="append", type="nodes={}".format)
     for name in NAMES:
         parser.add_argument(f"--{name}", dest=name, action="extend", nargs="+")
-    given = vars(parser.parse_known_args(run_options)[0])
+    return parser.parse_known_args(run_options)
+
+
+def only_for_run(run_options: Sequence[str]) -> list[str]:
+    """The options that those commands cannot follow."""
+    return [word.partition("=")[0] for word in parse(run_options)[1]
+            if word.startswith("--") and word not in ("--isolate", "--until-violation")]
+
+
+def shared_options(program: Program, run_options: Sequence[str]) -> list[str]:
+    """Those that select the cluster and the checks. `run` has accepted them."""
+    given = vars(parse(run_options)[0])
     if given["watchdog"] and not program.takes("explore", "--watchdog"):
         given["watchdog"] = None
     return [*(word for name in NAMES for value in given[name] or ()

@@ -46,16 +46,16 @@ def can_guide(program):
     return program.takes("run", "--guided")
 
 
-def refusal_of(program, options):
-    """The error of `raftproof run` for these options, or None."""
+def refusal_of(program, options, command=("run", "--runs", "1", "--no-minimize")):
+    """The error of a short search for these options, or None."""
     with tempfile.TemporaryDirectory() as folder:
         done = program.run(
-            "run", "--runs", "1", "--no-minimize", "--out", folder, *options,
+            *command, "--out", folder, *options,
             text=True, errors="replace", stdin=subprocess.DEVNULL,
             stdout=subprocess.DEVNULL, stderr=subprocess.PIPE)
     if done.returncode != BAD_USAGE:
         return None
-    return done.stderr.strip().removeprefix("raftproof run: ")
+    return done.stderr.strip().removeprefix(f"raftproof {command[0]}: ")
 
 
 def drive_of(options):
@@ -147,6 +147,7 @@ class Strategy(Engine):
             end=first + report["runs"],
             committed=report["committed"],
             undecided=report["undecided_histories"],
+            calls=report.get("calls", {}).get("runs", 0),
             milestones={name: count for name, count
                         in report["milestones"].items() if count},
             could={name: [row["actions"], row["enough"]] for name, row
@@ -167,12 +168,13 @@ class Strategy(Engine):
         return Fell(row["signature"], "schedule", row["inside_atlas"],
                     row["seed"], self.again(row["seed"], row.get("vary")),
                     where + row["evidence"], row["times"], row["replays"],
-                    trace if trace.exists() else None, took=row.get("actions", 0))
+                    trace if trace.exists() else None, took=row.get("actions", 0),
+                    in_calls=int(row.get("strategy") == "calls"))
 
 
 class GuidedStrategy(Strategy):
     """The guided search of the core."""
-    reserved = 0.5
+    reserved = 0.5  # Less beside slower engines (choose.py).
     reserved_on_average = True
 
     def __init__(self, program, options, store):

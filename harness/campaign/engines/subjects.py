@@ -30,7 +30,7 @@ from harness.campaign.engines.strategies import (
     GuidedStrategy,
     Strategy,
 )
-from harness.campaign.engines.table import STRATEGIES, Unknown
+from harness.campaign.engines.table import ALL, STRATEGIES, Unknown
 from harness.campaign.store import SUBJECT_PLACEHOLDER, Refused, Store
 from harness.campaign.subject import SubjectProgram, one_line, printable
 
@@ -97,7 +97,8 @@ class SubjectEngine(Engine):
         self.gave_up = False
         self.guide = None
         if self.row:
-            self.floor_only, self.reserved = True, self.make([]).reserved
+            self.floor_only = True
+            self.reserved = 0 if name == EXPLORE else self.make([]).reserved
         if name == GUIDED:
             self.guide = guides.Guide(search.store, options)
             self.reserved = GuidedStrategy.reserved
@@ -172,7 +173,8 @@ def rows_of(program: SubjectProgram) -> table.Table:
             rows[name], use=table.Use.ALWAYS if name == MIXED else table.Use.NEVER)
     # An earlier release runs neither of these on a subject.
     if not why_not_rapidcheck(program):
-        rows |= table.command_rows()
+        rows |= {name: dataclasses.replace(row, use=table.Use.LONG)
+                 for name, row in table.command_rows().items()}
     return {name: row for name, row in rows.items() if row.tests_subjects}
 
 
@@ -188,9 +190,11 @@ def choose(store: Store, program: SubjectProgram, options: argparse.Namespace,
         usual += table.with_use(rows, table.Use.LONG)
     requested = ([options.strategy] if options.strategy is not None
                  else options.engines or usual)
+    requested = [one for name in requested
+                 for one in (table.distinct(rows) if name == ALL else [name])]
     if wrong := [name for name in requested if name not in (STRATEGIES, *rows)]:
         raise Unknown(f"{', '.join(wrong)} cannot test a subject; choose from "
-                      f"{', '.join((STRATEGIES, *rows))}")
+                      f"{', '.join((ALL, STRATEGIES, *rows))}")
     search = Search(store, program, skips_known=not options.until_violation)
     return [SubjectEngine(name, search, run_options)
             for name in table.expand(rows, requested)]

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from harness.campaign.engines import afl, properties, targets
 from harness.campaign.engines.engine import Engine
 from harness.campaign.engines.fuzzers import Fuzzer
-from harness.campaign.engines.models import EXPLORE, Explorer
+from harness.campaign.engines.models import EXPLORE, Explorer, stored_models
 from harness.campaign.engines.strategies import (
     GUIDED,
     MIXED,
@@ -32,6 +32,7 @@ from harness.support.installation import HAS_CHECKOUT, needs_checkout
 STRATEGIES = "strategies"
 FUZZ = "fuzz"  # All targets, with sanitizers.
 LIN = "lin"
+ALL = "all"  # Those of `distinct` that the program and the installation can run.
 LIN_TARGETS = ("lin_fuzz", "conflict_fuzz", "history_fuzz")
 
 
@@ -42,7 +43,7 @@ class Unknown(Exception):
 class Use(enum.Enum):
     """When a campaign without --engines runs an engine."""
     ALWAYS = enum.auto()
-    LONG = enum.auto()  # In a long campaign; a fuzz target only if it is built.
+    LONG = enum.auto()  # In a campaign of 10 minutes or more.
     NEVER = enum.auto()
 
 
@@ -56,6 +57,7 @@ class Context:
     # By engine: the programs of those that do not run in `raftproof`.
     binaries: Mapping[str, pathlib.Path] = dataclasses.field(
         default_factory=dict)
+    large_models: bool = False  # For the model checker, after the small ones.
 
 
 @dataclasses.dataclass(frozen=True)
@@ -92,7 +94,8 @@ def guided(_: str, context: Context) -> Engine:
 
 
 def explorer(_: str, context: Context) -> Engine:
-    return Explorer(context.store, context.program, None, context.run_options)
+    return Explorer(context.store, context.program, stored_models(context.large_models),
+                    context.run_options)
 
 
 def rapidcheck(_: str, context: Context) -> Engine:
@@ -132,8 +135,8 @@ def fuzz_rows() -> Table:
 def command_rows() -> Table:
     """The engines that are other commands of `raftproof`."""
     return {row.name: row for row in (
-        Row(EXPLORE, explorer, Use.LONG, tests_subjects=True),
-        Row(properties.RAPIDCHECK, rapidcheck, Use.LONG, tests_subjects=True))}
+        Row(EXPLORE, explorer, Use.ALWAYS, tests_subjects=True),
+        Row(properties.RAPIDCHECK, rapidcheck, Use.ALWAYS, tests_subjects=True))}
 
 
 def rows(program: Program) -> Table:
@@ -148,6 +151,13 @@ def members(table: Table, group: str) -> list[str]:
 
 def with_use(table: Table, use: Use) -> list[str]:
     return [row.name for row in table.values() if row.use is use]
+
+
+def offered(table: Table, program: Program) -> list[str]:
+    """The engines of `--engines all`. The server simulation and the fuzz targets
+    do not run a user's state machine."""
+    return [name for name in distinct(table) if not (
+        program.build.get("state_machine") and table[name].use is Use.LONG)]
 
 
 def distinct(table: Table) -> list[str]:
@@ -165,7 +175,7 @@ def expand(table: Table, names: Iterable[str]) -> list[str]:
     for name in wrong:
         if not HAS_CHECKOUT and (name in (FUZZ, LIN) or "_fuzz" in name):
             raise Unknown(needs_checkout(f"--engines {name}"))
-    groups = [name for name in (FUZZ, STRATEGIES, LIN) if members(table, name)]
+    groups = [ALL, *(name for name in (FUZZ, STRATEGIES, LIN) if members(table, name))]
     choices = [name for name in table if name == targets.target_of(name)]
     builds = (f". A fuzz target may end in {targets.FAST} (no sanitizers) or "
               f"{afl.SUFFIX} (AFL++)" if len(choices) < len(table) else "")

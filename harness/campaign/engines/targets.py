@@ -1,7 +1,8 @@
 """The fuzz targets of the project, and which of them are built."""
 
+import ast
+import dataclasses
 import functools
-import re
 
 from harness.campaign import build, falls
 from harness.support.paths import ROOT
@@ -9,8 +10,15 @@ from harness.support.paths import ROOT
 # Not the links to what Bazel builds, which changes meanwhile.
 HOUSES = ("raft", "harness", "invariants")
 FAST = "-fast"  # Ends the name of a target without sanitizers.
-CLUSTER_TARGETS = ("schedule_", "node_")  # Prefixes of their names.
-TARGET = re.compile(r'^fuzz_target\(\s*name = "(\w+)"', re.M)
+COMPONENT, CORE_CLUSTER = "component", "core_cluster"  # See ci/bazel/fuzz.bzl.
+
+
+@dataclasses.dataclass(frozen=True)
+class Declared:
+    """The attributes of a `fuzz_target` rule."""
+    label: str
+    kind: str
+    checks: str
 
 
 def target_of(engine):
@@ -26,20 +34,41 @@ def replayer_of(record):
     return name if name == target_of(name) else target_of(name) + FAST
 
 
+def rules_in(build_file: str) -> list[dict[str, str]]:
+    """The constant attributes of each `fuzz_target`."""
+    if "\nfuzz_target(" not in build_file:
+        return []
+    return [{word.arg: word.value.value for word in call.keywords
+             if word.arg and isinstance(word.value, ast.Constant)}
+            for call in ast.walk(ast.parse(build_file))
+            if isinstance(call, ast.Call) and ast.unparse(call.func) == "fuzz_target"]
+
+
 @functools.cache
+def declared() -> dict[str, Declared]:
+    """All targets, by name."""
+    return {rule["name"]: Declared(f"//{file.parent.relative_to(ROOT)}:{rule['name']}",
+                                   rule.get("kind", COMPONENT), rule.get("checks", ""))
+            for file in sorted(path for house in HOUSES
+                               for path in (ROOT / house).rglob("BUILD.bazel"))
+            for rule in rules_in(file.read_text())}
+
+
 def targets():
     """Their labels, by name."""
-    found = {}
-    for file in sorted(path for house in HOUSES
-                       for path in (ROOT / house).rglob("BUILD.bazel")):
-        folder = file.parent.relative_to(ROOT)
-        for name in TARGET.findall(file.read_text()):
-            found[name] = f"//{folder}:{name}"
-    return found
+    return {name: target.label for name, target in declared().items()}
+
+
+def kind_of(target: str) -> str:
+    return declared()[target].kind if target in declared() else COMPONENT
 
 
 def runs_clusters(target):
-    return target.startswith(CLUSTER_TARGETS)
+    return kind_of(target) != COMPONENT
+
+
+def runs_the_core(target: str) -> bool:
+    return kind_of(target) == CORE_CLUSTER
 
 
 def config_of(engine):

@@ -1,12 +1,13 @@
 """The report as JUnit's XML: a case per fall, which fails if the fall is red,
 one per milestone that must be reached, and one for the verdict. A known
-violation is skipped, and so is what the campaign left out. A campaign that
-could not do its job is an error."""
+violation is skipped, and so is what the campaign left out. An
+inconclusive campaign is an error."""
 
 import re
 from xml.etree import ElementTree
 
-from harness.campaign import falls, wording
+from harness.campaign import falls
+from harness.campaign.report.scope import replay_of
 
 FORBIDDEN = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
 
@@ -31,12 +32,9 @@ def add_case(suite, name, kind, failure=None, text="", tag="failure",
 def junit(view):
     suite = ElementTree.Element("testsuite", name="campaign")
     for row in view["falls"]:
-        told = (f"{row['evidence']}\n{row['command']}\n"
-                f"{row['see']}\n{row['story'] or ''}")
-        add_case(suite, row["name"], "falls",
-                 row["state"] != falls.FIXED and
-                 f"{wording.STATES[row['state']]}: {row['title']}",
-                 told, "failure" if row["red"] else "skipped")
+        add_case(suite, row["name"], "falls", row["state"] != falls.FIXED and row["heading"],
+                 "\n".join((row["account"], *replay_of(view, row))),
+                 "failure" if row["red"] else "skipped")
     for name, row in view["milestones"].items():
         add_case(suite, name, "milestones", name in view["not_reached"] and
                  f"coverage goal not reached in {row['actions']:,} eligible "
@@ -46,7 +44,7 @@ def junit(view):
                  tag="skipped")
     seconds = sum(run["seconds"] for run in view["night"])
     add_case(suite, "the campaign is conclusive", "verdict",
-             view["verdict"] == "unfit" and view["sentence"], tag="error",
+             "; ".join(view["doubts"]), tag="error",
              seconds=seconds)
     suite.set("tests", str(len(suite)))
     suite.set("failures", str(len(suite.findall("*/failure"))))

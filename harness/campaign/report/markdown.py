@@ -2,9 +2,9 @@
 
 import re
 
-from harness.campaign import wording
+from harness.campaign import wording, work
 from harness.campaign.report import estimate
-from harness.campaign.report.scope import scope
+from harness.campaign.report.scope import omissions, replay_of, scope
 from harness.campaign.sightings import KINDS
 from harness.campaign.subject import printable
 
@@ -42,10 +42,7 @@ def table(head, rows):
 def violations(rows):
     yield from table(
         ("State", "Violation", "Times", "Replay"),
-        ((wording.STATES[row["state"]], row["title"], row["times"],
-          Markup(" or ".join(filter(None, (
-              cell(row["page"] or row["file"] or ""),
-              code(row["replay"] or row["see"]))))))
+        ((wording.STATES[row["state"]], row["title"], row["times"], Markup(code(row["see"])))
          for row in rows))
     if not all(row["inside_atlas"] for row in rows):
         yield f"\n{wording.OUTSIDE_EXPLAINED}"
@@ -57,41 +54,60 @@ def block(text):
     return f"<pre>\n{escaped}\n</pre>\n"
 
 
-def explanations(rows):
+def failures(view):
+    rows = [row for row in view["falls"] if row["red"]]
     for row in rows:
-        text = row["story"] or row["evidence"]
+        text = row["account"]
         # GitHub drops a summary above 1 MiB. The end has the violation.
         most = min(EXPLANATION_MAX, 10 * EXPLANATION_MAX // len(rows))
-        yield f"### {cell(row['title'])}\n"
+        where, command = replay_of(view, row)
+        yield f"### {cell(row['heading'])}\n"
         yield block(text if len(text) <= most else "…" + text[-most:])
-        if row["replay"]:
-            yield "To replay it, run this beside the report's folder:\n"
-            yield block(row["replay"])
+        yield f"{cell(where)}\n"
+        yield block(command)
+
+
+def facts(rows):
+    yield from (f"- **{label}:** {cell(value)}" for label, value in rows)
+    yield ""
+
+
+def engines(view):
+    yield from table(
+        ("Engine", "Seconds", "Runs", "Actions", "New coverage features",
+         "Corpus replays", "Edges"),
+        ((name, work.seconds_text(row["seconds"]), f"{row['runs']:,}",
+          f"{row['actions']:,}", f"{row['new']:,}",
+          *(f"{row[key]:,}" if row[key] else "" for key in ("replays", "edges")))
+         for name, row in view["engines"].items()))
+
+
+def folded(title, parts):
+    yield from (f"\n<details><summary>{title}</summary>\n", *parts, "\n</details>")
 
 
 def lines(view):
     yield f"## {cell(wording.result(view))}"
     yield ""
-    yield from explanations([row for row in view["falls"] if row["red"]])
-    for label, value in scope(view):
-        yield f"- **{label}:** {cell(value)}"
-    yield ""
-    if view["falls"]:
-        yield from violations(view["falls"])
+    yield from failures(view)
+    if view["user_code"]:
+        yield from table((wording.OWN_COUNTS, "Count"),
+                         ((label, f"{times:,}") for label, times in view["own_counts"].items()))
         yield ""
-    yield from table(
-        ("Engine", "Seconds", "Runs", "Actions", "New coverage features",
-         "Corpus replays", "Edges"),
-        ((name, round(row["seconds"]), f"{row['runs']:,}",
-          f"{row['actions']:,}", f"{row['new']:,}",
-          *(f"{row[key]:,}" if row[key] else "" for key in ("replays", "edges")))
-         for name, row in view["engines"].items()))
+    yield from facts(scope(view))
+    if others := [row for row in view["falls"] if not row["red"]]:
+        yield from violations(others)
+        yield ""
+    if view["user_code"]:
+        yield from folded(wording.SIMULATOR_DETAILS,
+                          (*facts(omissions(view, of_library=True)), *engines(view)))
+    else:
+        yield from engines(view)
     for line in view["same_seeds"]:
         yield f"\nWarning: {cell(line)}"
-    yield "\n<details><summary>Statistical estimates</summary>\n"
-    yield estimate.residual_in_words(view["residual"]["runs"])
-    yield estimate.saturation_in_words(view["discovery"][KINDS[0]])
-    yield "\n</details>"
+    yield from folded("Statistical estimates", (
+        estimate.residual_in_words(view["residual"]["runs"]),
+        estimate.saturation_in_words(view["discovery"][KINDS[0]])))
 
 
 def markdown(view):

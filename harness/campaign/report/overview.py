@@ -1,17 +1,16 @@
 """All that a report says, in whatever form, as one table."""
 
 import datetime
-import shlex
+import pathlib
 
-from harness.campaign import (called, falls, goals, guides, runs, sightings,
-                              wording)
+from harness.campaign import (attempts, failure, falls, goals, guides, runs, sightings,
+                              wording, work)
 from harness.campaign.merge import doubled
 from harness.campaign.report import estimate
 from harness.campaign.report.tree import tree_of
 from harness.campaign.report.unseen import unseen
-from harness.campaign.store import SUBJECT_PLACEHOLDER, story_of
-from harness.campaign.verdict import doubts
-from harness.support.installation import with_local_commands
+from harness.campaign.store import story_of
+from harness.campaign.verdict import fails, judge_stored
 
 ORDER = (falls.NEW, falls.RETURNED, falls.FLAKY, falls.KNOWN, falls.FIXED)
 EVIDENCE = 2000  # Letters of it.
@@ -23,40 +22,16 @@ def day(time):
                                            ).strftime("%Y-%m-%d %H:%M")
 
 
-def code_of(run):
-    """What a campaign tested. A subject has a new sum in every campaign."""
-    return run["build"].get("subject") or run["build"]["sum"]
-
-
-def last_night(all_runs):
-    """The campaigns that the report is about: the last one that began, and the
-    other shards of it, whose machines may each have built the commit."""
-    ordered = sorted(all_runs.values(), key=lambda run: run["began"])
-    if not ordered:
-        return []
-    last = ordered[-1]
-    return [run for run in ordered if run["start"] == last["start"] and
-            (code_of(run) == code_of(last) or
-             (run["shard"] != last["shard"] and
-              run["build"]["commit"] == last["build"]["commit"]))]
-
-
-def command_of(store, stored):
-    """A stored command, with the program and the subject of the command line."""
-    command = with_local_commands(stored).replace(SUBJECT_PLACEHOLDER, store.subject_option())
-    if store.program and command.startswith(f"{called.RAFTPROOF} "):
-        return shlex.quote(store.program) + command.removeprefix(called.RAFTPROOF)
-    return command
-
-
 def row_of_fall(store, name, record, night):
     campaigns = [run["campaign"] for run in night]
     sample = falls.sample(record)
     shown = store.exhibits(name)
     stories = [story_of(path) for path in shown if story_of(path).exists()]
+    state = falls.state(record, campaigns)
     return {
-        "name": name, "state": falls.state(record, campaigns),
-        "red": runs.fails(night, name, record),
+        "name": name, "state": state, "red": fails(night, name, record),
+        "heading": failure.heading(name, record, state),
+        "account": failure.account(store, name, record),
         "signature": record["signature"], "kind": record["kind"],
         "former_signatures": sorted(record.get("former", ())),
         "title": wording.title(record), "headline": wording.headline(record),
@@ -66,8 +41,8 @@ def row_of_fall(store, name, record, night):
         "seed": sample["seed"], "commit": sample["commit"],
         "version": sample["version"],
         "black_box": falls.is_black_box(record),
-        "command": command_of(store, sample["command"]),
-        "see": f"{called.CAMPAIGN} trace {name}{store.option(record)}",
+        "command": failure.first_run(store, record),
+        "see": failure.command(store, name, record),
         "evidence": sample["evidence"][:EVIDENCE],
         "exhibit": str(shown[0].relative_to(store.path)) if shown else None,
         "file": None, "page": None,  # Beside the report: see pages.py.
@@ -84,18 +59,6 @@ def history_of(row):
              if row["since"] else "")
     return (f"Seen {wording.count(row['times'], 'time')} {when} UTC, first by "
             f"{row['engine']}{commit}.{since}")
-
-
-def engines_of(night):
-    """What each did in these campaigns together."""
-    total = {}
-    for run in night:
-        for name, row in run["engines"].items():
-            sums = total.setdefault(name, {"replays": 0, "edges": 0})
-            edges = max(sums["edges"], row.get("edges", 0))
-            goals.add_counts(sums, row)
-            sums["edges"] = edges
-    return total
 
 
 def reached(night):
@@ -133,30 +96,6 @@ def row_of_run(run):
             "fell": run["fell"]}
 
 
-def reservations(night, rows):
-    """Yields what the verdict alone would hide."""
-    if still := sum(row["state"] != falls.FIXED and not row["red"]
-                    for row in rows):
-        yield f"{wording.count(still, 'known violation')} not fixed"
-    for how in sorted({run["how"] for run in night} - {runs.DONE}):
-        yield ("a campaign was interrupted" if how == runs.INTERRUPTED
-               else "a campaign was killed or is still running")
-    heard = len({run["shard"][0] for run in night})
-    if night and heard < (shards := night[-1]["shard"][1]):
-        yield f"only {heard} of {shards} shards are in the store"
-
-
-def verdict(night, red, damaged):
-    """One word, and a sentence."""
-    if red:
-        return "red", wording.failures(
-            [row["state"] for row in red],
-            sum(not row["inside_atlas"] for row in red))
-    if doubt := next(doubts(night, damaged), None):
-        return "unfit", doubt
-    return "green", "no new violations"
-
-
 def growth(history, all_runs):
     """Measurements of coverage, each with the actions of all campaigns that had
     ended by then."""
@@ -166,32 +105,32 @@ def growth(history, all_runs):
 
 def overview(store):
     all_runs, fallen = store.runs(), store.falls()
-    night = last_night(all_runs)
+    night = attempts.of_latest_campaign(all_runs.values())
+    last = attempts.last_of_each_shard(night)
     rows = [row_of_fall(store, name, record, night)
             for name, record in fallen.items()]
     rows.sort(key=lambda row: (
         row["state"] == falls.FIXED, not row["black_box"],
         ORDER.index(row["state"]), row["name"]))
-    engines, milestones = engines_of(night), reached(night)
-    left_out = goals.LeftOut(night)
+    engines, milestones = work.engines_of(night), reached(last)
+    left_out = goals.LeftOut(last)
     never = sorted({gap.goal for gap in left_out.required()})
     seen, coverage = store.seen(), store.coverage()
     measured, settings = store.measured(), store.settings()
     store.read_all(guides.FOLDER)  # Only to notice a damaged one.
-    damaged = store.damaged.union(
-        store.damaged_since(night[0]["began"] if night else 0),
-        *(run.get("damaged", ()) for run in night))
-    word, sentence = verdict(night, [row for row in rows if row["red"]], damaged)
-    sentence = "; ".join((sentence, *reservations(night, rows)))
+    verdict = judge_stored(store, night)
     looked = sum(run["looked"] for run in all_runs.values())
     is_counted = estimate.among(all_runs.values())
     silent = silent_runs(night, fallen)
+    total = work.counts(night)
     times, could = {}, {}
     for run in all_runs.values():
         goals.add_counts(times, run["milestones"])
         goals.add_could(could, run["could"])
     return {
-        "verdict": word, "sentence": sentence, "falls": rows,
+        "verdict": verdict.word, "sentence": verdict.sentence, "doubts": verdict.doubts,
+        "falls": rows, "folder": str(pathlib.Path.cwd()),
+        "checked": work.checks(total), "own_counts": work.own_counts(total),
         "subject": store.subject(),
         "user_code": any({"subject", "state_machine"} & run["build"].keys() for run in night),
         "engines": engines, "milestones": milestones, "never": never,

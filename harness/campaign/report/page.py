@@ -2,51 +2,43 @@
 
 import shlex
 
-from harness.campaign import called, wording
+from harness.campaign import called, wording, work
 from harness.campaign.report.overview import history_of
 from harness.campaign.report.page_left import left
-from harness.campaign.report.scope import scope
+from harness.campaign.report.scope import omissions, replay_of, scope
 from harness.support.formatting import duration, short
 from harness.support.page_parts import CSS, badge, folded, table, text
 
 SHOWN = 60  # Campaigns, the last ones.
 
 
-def fall(row):
+def fall(view, row):
     """What is known of one, open if somebody must look at it."""
     yield f'<details{" open" if row["red"] else ""} id="{text(row["name"])}">'
     state = badge(row["state"], wording.STATES[row["state"]])
     outside = ("" if row["inside_atlas"]
                else f" {badge('outside', wording.OUTSIDE)}")
     level = f" {badge('outside', wording.BLACK_BOX)}" * row["black_box"]
-    yield (f"<summary>{state}{level}{outside} {text(row['headline'])}"
+    yield (f"<summary>{state}{level}{outside} {text(row['name' if row['red'] else 'headline'])}"
            "</summary><div>")
-    yield f'<p class="faint">{text(history_of(row))}</p>'
-    if row["evidence"].strip() not in row["headline"]:
-        yield f"<pre>{text(row['evidence'])}</pre>"
+    yield f"<pre>{text(row['account'])}</pre>"
+    where, command = replay_of(view, row)
+    yield f"<p>{text(where)}</p><pre>{text(command)}</pre>"
     links = [f'<a href="{text(row[what])}">{words}</a>' for what, words in (
         ("page", "View the trace step by step"),
         ("file", "Download the trace" if row["kind"] == "schedule"
          else "Download the input")) if row[what]]
     if links:
         yield f"<p>{' · '.join(links)}</p>"
-    if row["story"]:
-        yield from folded(
-            "Explanation of the shortest trace" if row["kind"] == "schedule"
-            else "Shortest input", [f"<pre>{text(row['story'])}</pre>"])
-    yield f"<h3>Replay from the store</h3><pre>{text(row['see'])}</pre>"
-    yield f"<h3>Repeat the first run</h3><pre>{text(row['command'])}</pre>"
+    yield f'<p class="faint">{text(history_of(row))}</p>'
     yield "</div></details>"
 
 
-def falls(rows):
-    yield "<h2>Violations</h2>"
-    if not rows:
-        yield "<p>No campaign in this store has found a violation.</p>"
-    if not all(row["inside_atlas"] for row in rows):
-        yield f"<p>{text(wording.OUTSIDE_EXPLAINED)}</p>"
+def falls(view, title, red):
+    if rows := [row for row in view["falls"] if row["red"] == red]:
+        yield f"<h2>{title}</h2>"
     for row in rows:
-        yield from fall(row)
+        yield from fall(view, row)
 
 
 def engines(rows):
@@ -55,12 +47,13 @@ def engines(rows):
     yield "<h2>Engines</h2>"
     yield ('<p class="faint">An engine is a fault strategy of the simulator, a '
            "fuzzer or the model checker. Engines that find new coverage get "
-           "more of the time.</p>")
+           "more of the time. An action is one simulated event, such as a message "
+           "delivery, a clock tick, a client request or a crash.</p>")
     yield from table(
-        "Engines", ("Engine", "Time#", "Runs#", "Actions#", "Actions/s#",
+        "Engines", ("Engine", "Seconds#", "Runs#", "Actions#", "Actions/s#",
                     "New features#", "Corpus replays#", "Edges#", "Violations#"),
-        ((name, duration(row["seconds"]), row["runs"], short(row["actions"]),
-          short(row["actions"] / max(row["seconds"], 1)), row["new"],
+        ((name, work.seconds_text(row["seconds"]), row["runs"], short(row["actions"]),
+          work.rate(row["actions"], row["seconds"]), row["new"],
           row["replays"] or "", row["edges"] or "", row["falls"])
          for name, row in sorted(
               rows.items(), key=lambda item: -item[1]["new"])))
@@ -91,28 +84,38 @@ def head(view):
     sentence = view["sentence"][:1].upper() + view["sentence"][1:]
     yield ('</style></head><body><header><p class="product">Raftproof campaign '
            f'report</p><h1 class="verdict">{verdict} {text(sentence)}</h1>')
-    if not opens_with_violations(view):
-        yield from facts(view)
     yield "</header>"
 
 
-def opens_with_violations(view):
-    return view["user_code"] and view["verdict"] == "red"
-
-
-def facts(view):
-    if rows := scope(view):
-        yield '<dl class="facts">'
+def facts(rows, style="facts"):
+    if rows:
+        yield f'<dl class="{style}">'
         for label, value in rows:
-            yield f"<dt>{label}</dt><dd>{text(value)}</dd>"
+            yield f"<div><dt>{text(label)}</dt><dd>{text(value)}</dd></div>"
         yield "</dl>"
+
+
+def tested(view):
+    if view["user_code"]:
+        yield f"<h2>{wording.OWN_COUNTS}</h2>"
+        yield from facts([(label, f"{times:,}") for label, times in view["own_counts"].items()],
+                         "counts")
+    if view["night"]:
+        yield "<h2>What was tested</h2>"
+        yield from facts(scope(view))
+
+
+def details(view):
+    parts = [*engines(view["engines"]), *left(view)]
+    if not view["user_code"]:
+        return parts
+    return folded(wording.SIMULATOR_DETAILS, [*facts(omissions(view, of_library=True)), *parts])
 
 
 def page(view):
     return "\n".join((
-        *head(view), "<main>", *falls(view["falls"]),
-        *(("<h2>What was tested</h2>", *facts(view)) if opens_with_violations(view) else ()),
-        *engines(view["engines"]), *left(view), *campaigns(view),
+        *head(view), "<main>", *falls(view, "Violations", red=True), *tested(view),
+        *falls(view, "Known and fixed violations", red=False), *details(view), *campaigns(view),
         f"<footer>Written by <code>{text(called.CAMPAIGN)} report</code>. "
         "The same data is in report.json.</footer></main></body></html>"
     )) + "\n"

@@ -1,6 +1,8 @@
 """What shows a new fall to people who have the report, but not the store: its
 trace or input beside it, and of a trace a page."""
 
+import os
+import pathlib
 import shlex
 import shutil
 import subprocess
@@ -14,15 +16,20 @@ from harness.support.installation import HAS_CHECKOUT
 
 
 def replay_command(store, row, folder):
-    """For the directory that holds the report's folder. None if there is none."""
-    file = shlex.quote(f"{folder.resolve().name}/{row['file']}")
+    """For the current directory. None if there is none."""
+    path, here = folder.resolve() / row["file"], pathlib.Path.cwd()
     if row["kind"] != "schedule":
         engine = targets.replayer_of(store.falls()[row["name"]])
-        label = HAS_CHECKOUT and targets.targets().get(targets.target_of(engine))
-        return (f'bazel run {targets.config_of(engine)} {label} -- "$PWD"/{file}'
-                if label else None)
+        label = HAS_CHECKOUT and here.is_relative_to(ROOT) and targets.targets().get(
+            targets.target_of(engine))
+        if not label:
+            return None
+        file = shlex.quote(os.path.relpath(path))
+        return f'bazel run {targets.config_of(engine)} {label} -- "$PWD"/{file}'
+    file = shlex.quote(str(path.relative_to(here) if path.is_relative_to(here) else path))
     subject = f" {store.subject_option()}" if store.subject() else ""
-    return f"{shlex.quote(store.program or called.RAFTPROOF)} replay {file}{subject}"
+    program = shlex.quote(store.program) if store.program else called.from_here(called.RAFTPROOF)
+    return f"{program} replay {file}{subject}"
 
 
 def add_pages(store, rows, folder, program, say):
@@ -40,6 +47,9 @@ def add_pages(store, rows, folder, program, say):
         return
     if store.subject() and not isinstance(program, Program):
         say("to write the trace pages too, name the adapter with --subject")
+        return
+    if store.program and not program:
+        say("to write the trace pages too, name the state machine's program with --program")
         return
     try:
         raftproof = (program if isinstance(program, Program)

@@ -104,6 +104,10 @@ def message_of(row):
         row["title"], not repeats and row["evidence"],
         not row["inside_atlas"] and wording.OUTSIDE_EXPLAINED,
         f"To replay: {row['see']}")))
+    return without_links(text)
+
+
+def without_links(text):
     return text.replace("](", "\\](")  # A subject's text must not form a link.
 
 
@@ -130,4 +134,9 @@ def sarif(view):
         "$schema": SCHEMA, "version": "2.1.0", "runs": [{
             "tool": {"driver": {"name": "raftproof",
                                 "rules": list(map(descriptor_of, rules))}},
+            "invocations": [{
+                "executionSuccessful": not view["doubts"],
+                "toolExecutionNotifications": [
+                    {"level": "error", "message": {"text": without_links(doubt)}}
+                    for doubt in view["doubts"]]}],
             "results": [result_of(row, view["user_code"]) for row in rows]}]}, indent=1) + "\n"

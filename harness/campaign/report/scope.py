@@ -6,6 +6,7 @@ from typing import Any
 
 from harness.campaign import called, goals
 from harness.campaign.wording import count
+from harness.campaign.work import kinds_of
 from harness.support.formatting import duration
 
 
@@ -15,6 +16,22 @@ def wall_seconds(campaigns: list[dict[str, Any]]) -> int:
     for run in campaigns:
         by_shard[run["shard"][0]] += run["seconds"]
     return max(by_shard.values())
+
+
+def replay_of(view: dict[str, Any], row: dict[str, Any]) -> tuple[str, str]:
+    """The one command for a violation, after the words that introduce it."""
+    return f"To replay it, run this in {view['folder']}:", row["replay"] or row["see"]
+
+
+def omissions(view: dict[str, Any], of_library: bool) -> list[tuple[str, str]]:
+    """A report on a user's code lists the library's coverage goals apart."""
+    def is_of_library(title: str, item: str) -> bool:
+        return bool(view["user_code"] and (title == goals.STILL_SEARCHING or (
+            title.startswith(goals.NOT_REACHED) and not goals.is_own(item))))
+
+    lists = ((title, [item for item in items if is_of_library(title, item) == of_library])
+             for title, items in goals.lists(view))
+    return [(title, f"{goals.separator(items)} ".join(items)) for title, items in lists if items]
 
 
 def scope(view: dict[str, Any]) -> list[tuple[str, str]]:
@@ -35,8 +52,8 @@ def scope(view: dict[str, Any]) -> list[tuple[str, str]]:
                      f"started {campaigns[0]['began']} UTC"),
         ("Work", f"{count(runs, 'run')} and "
                  f"{count(actions, 'simulated action')}"),
-        ("Engines", ", ".join(sorted(view["engines"])) or "none"),
+        *([] if view["user_code"] else [("Checks", view["checked"])]),
+        ("Engines", ", ".join(kinds_of(view["engines"])) or "none"),
         ("Command",
          f"{called.CAMPAIGN} {shlex.join([*mode, *last['options']])}".strip()),
-        *((title, f"{goals.separator(items)} ".join(items))
-          for title, items in goals.lists(view))]
+        *omissions(view, of_library=False)]

@@ -8,6 +8,7 @@ import collections
 import dataclasses
 import json
 import math
+import os
 import pathlib
 import secrets
 import shutil
@@ -56,6 +57,7 @@ def parse(parser: argparse.ArgumentParser,
     ours = attach_values(ours)
     options, rest = parser.parse_known_args(ours)
     options.words, options.rest, options.flags = ours, rest, flags
+    options.mode = "batch"
     if options.acknowledged:  # The tasks run in another directory.
         options.words = [*ours, f"--acknowledged={options.acknowledged.path}"]
     if not options.slurm:
@@ -76,6 +78,7 @@ def prepare(store: Store, options: argparse.Namespace) -> Submission:
     """Builds the programs, checks the options and writes the plan."""
     if options.out:
         usable_folder(options.out)
+    choose.announce_build(options, say)
     program = Program(options.program or built_program())
     batch.check_run_options(program, options.rest, options.engines)
     engines = choose.choose(store, program, options,
@@ -87,7 +90,8 @@ def prepare(store: Store, options: argparse.Namespace) -> Submission:
         engines=[engine.name for engine in engines],
         commit=program.build["commit"], earlier=list(store.runs()),
         minimize=not options.no_minimize,
-        out=options.out and str(options.out.resolve()))
+        out=options.out and str(options.out.resolve()),
+        program=options.program and os.path.abspath(options.program))
     folder = store.path / FOLDER / (
         time.strftime("%Y%m%dT%H%M%S-", time.gmtime()) + secrets.token_hex(4))
     (folder / "bin").mkdir(parents=True)

@@ -14,10 +14,13 @@ from collections.abc import Callable, Iterator
 from harness.campaign import (
     begin,
     called,
+    failure,
+    falls,
     finish,
     firsts,
     records,
     runs,
+    verdict,
     wording,
 )
 from harness.campaign.commands.batch import copy_out
@@ -55,7 +58,7 @@ def conclude(submission: Submission, store: Store,
     with records.locked(store.path / "work/begins"):
         begin.identify(store, program, [], store.say)
     red = {name: record for name, record in store.falls().items()
-           if runs.fails(every, name, record)}
+           if verdict.fails(every, name, record)}
     if submission.plan.minimize:
         finish.shorten_each(store, program, {}, red, store.say)
     if submission.plan.out:
@@ -73,23 +76,25 @@ def ending(attempts: list[Record]) -> str:
     return KILLED if how == runs.UNFINISHED else how
 
 
-def exit_code(submission: Submission, result: Record) -> int:
+def exit_code(submission: Submission, result: Record, judged: verdict.Verdict) -> int:
+    """A cancelled task is no failure."""
     if result["violations"]:
         return finish.RED
     endings = {task["ending"] for task in result["tasks"]}
-    if endings == {NOT_STARTED} or result["verdict"] == "unfit":
-        return finish.UNFIT
     cancelled = (submission.folder / "cancelled").exists()
-    lost = endings & {KILLED, NOT_STARTED}
-    return finish.UNFIT if lost and not cancelled else finish.GOOD
+    if endings == {NOT_STARTED} or (endings & {KILLED, NOT_STARTED} and not cancelled):
+        return finish.UNFIT
+    return judged.exit_code(interrupted=cancelled or runs.INTERRUPTED in endings)
 
 
 def result_of(submission: Submission, store: Store) -> Record:
     attempts = {task: submission.attempts(task) for task in submission.tasks()}
     every = [run for task in attempts.values() for run in task]
     red = conclude(submission, store, every)
+    campaigns = [run["campaign"] for run in every]
     view = write_report(store, store.path / "report", submission.program,
                         store.say)
+    judged = verdict.judge_stored(store, sorted(every, key=lambda run: run["began"]))
     result = {
         "seed": submission.plan.seed,
         "runs": sum(runs.total(run, "runs") for run in every),
@@ -100,15 +105,16 @@ def result_of(submission: Submission, store: Store) -> Record:
                   for task, started in attempts.items()],
         "violations": [{"name": name, "signature": record["signature"],
                         "title": wording.title(record),
-                        "see": f"{called.CAMPAIGN} trace {name}"
-                               f"{store.option()}"}
+                        "see": failure.trace_command(store, name, record)}
                        for name, record in red.items()],
+        "failures": list(failure.texts(store, {
+            name: falls.state(record, campaigns) for name, record in red.items()})),
         # Without a run, the report describes an earlier campaign.
         "verdict": view["verdict"] if every else "unfit",
         "sentence": view["sentence"] if every else "no task started",
         "same_seeds": view["same_seeds"],
         "report": str(store.path / "report/report.html")}
-    return {**result, "exit_code": exit_code(submission, result)}
+    return {**result, "exit_code": exit_code(submission, result, judged)}
 
 
 def sync_filesystem(path: pathlib.Path) -> None:
@@ -127,6 +133,7 @@ def gather(submission: Submission, say: Say) -> Record:
         result = submission.read("result.json")
         if not result:
             store = Store(submission.store, say)
+            store.program = submission.plan.program
             merge_tasks(submission, store)
             result = result_of(submission, store)
             sync_filesystem(store.path)
@@ -138,6 +145,9 @@ def gather(submission: Submission, say: Say) -> Record:
 
 
 def summary(result: Record) -> Iterator[str]:
+    # Release 0.7.0 and earlier stored no such text.
+    for text in result.get("failures", ()):
+        yield from (text, "")
     done = sum(task["ending"] == runs.DONE for task in result["tasks"])
     yield (f"{done} of {len(result['tasks'])} tasks completed: "
            f"{result['runs']} runs, {short(result['actions'])} actions, "
@@ -147,8 +157,6 @@ def summary(result: Record) -> Iterator[str]:
             log = task["log"] if os.path.exists(task["log"]) else "no log"
             yield f"  task {task['task']}: {task['ending']} ({log})"
     yield from result["same_seeds"]
-    for violation in result["violations"]:
-        yield f"violation: {violation['title']}\n  {violation['see']}"
     yield wording.result(result)
     yield result["report"]
 

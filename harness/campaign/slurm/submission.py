@@ -34,6 +34,7 @@ class Plan:
     earlier: list[str]        # The campaigns that the store already had.
     minimize: bool
     out: str | None           # The absolute path of --out.
+    program: str | None = None  # The same for --program, for printed commands.
 
 
 class Submission:

@@ -12,7 +12,7 @@ from collections.abc import Callable
 
 from harness.campaign import called, finish, records, runs
 from harness.campaign.commands import batch
-from harness.campaign.engines import table
+from harness.campaign.engines import choose, table
 from harness.campaign.engines.engine import Engine
 from harness.campaign.merge import merge
 from harness.campaign.program import PINNED_COMMIT, Program
@@ -59,10 +59,11 @@ def run(submission: Submission, task: int) -> int:
     def pick(store: Store, program: Program, options: argparse.Namespace,
              run_options: list[str], _: Callable[[str], None]) -> list[Engine]:
         """The submitter's engines: a compute node builds nothing."""
-        context = table.Context(program, store, run_options, options.flags, {
-            name: submission.program.with_name(name) for name in plan.engines})
+        context = choose.context_of(store, program, options, run_options)
+        context.binaries = {name: submission.program.with_name(name) for name in plan.engines}
         rows = table.rows(program)
-        return [rows[name].make(context) for name in plan.engines]
+        return choose.reserve_for_slow_engines([rows[name].make(context) for name in plan.engines],
+                                               options.seconds >= choose.LONG_SECONDS)
 
     # The last value of an option counts.
     words = [*plan.words, *limits, f"--store={store.path}",

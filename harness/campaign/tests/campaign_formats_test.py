@@ -68,7 +68,7 @@ class FormatsTest(unittest.TestCase):
             self.assertRegex(sarif.descriptions_of(name)[1], r"requires: \S")
 
     def test_junit_fails_new_skips_known_and_passes_fixed_violations(self):
-        view_of(self.folder, ["new: a", "known: a", "fixed: a"], could={})
+        view_of(self.folder, ["new: a", "known: a", "fixed: a"], could={}, shard=[1, 2])
         store = Store(self.folder)
         store.add_run(any_run("second shard", shard=[2, 2], could={}))
         known, fixed = (store.falls()[falls.name_of(signature)]

@@ -181,7 +181,7 @@ def test_a_fuzzer_without_coverage_is_a_dead_engine(folder, store, program):
 @with_store
 def test_reports_count_replays_apart_and_show_edges(folder, store, program):
     _, run = fuzz(folder, store, program, bad=False)
-    assert "    after 9 replays; 5 edges reached" in summary.work(run)
+    assert "90 runs, after 9 replays" in "".join(summary.done(run))
     assert "| 90 | 0 | 2 | 9 | 5 |" in markdown(overview(store))
     assert overview(store)["incomplete_fuzz_targets"] == []
 
@@ -194,8 +194,8 @@ def test_a_target_without_a_new_run_is_incomplete(folder, store, program):
         store, Plan(90), [fuzzers.Fuzzer("wire_fuzz", binary, store, program)],
         program.build, mock.Mock(slice=lambda running, *_: running.stop("done")))
     campaign.run()
-    assert list(summary.left_out(campaign.close())) == [
-        "Incomplete fuzz targets (no new run):", "  wire_fuzz"]
+    assert list(summary.left_out(campaign.close(), False)) == [
+        "Incomplete fuzz targets (no new run): wire_fuzz"]
     assert overview(store)["incomplete_fuzz_targets"] == ["wire_fuzz"]
 
 
@@ -296,20 +296,31 @@ def test_targets_get_their_dictionary_and_their_options():
     assert fuzzers.flags_of("wire_fuzz") == []
 
 
-@with_store
-def test_engines_that_are_out_are_named_with_what_they_take(_, store, program):
-    labels = list(targets.targets())
-    built = {labels[0]: program.path, f"{labels[1]}-fast": program.path}
-    everything = ["server", "explore", "rapidcheck",
-                  f"all {len(labels)} fuzz targets"]
-    for seconds, out in ((60, everything), (600, labels[1:])):
-        said = []
-        with mock.patch.object(targets, "built_already", lambda _: built):
-            choose.choose(store, program, argparse.Namespace(
-                strategy=None, engines=None, seconds=seconds, flags=[]), [],
-                          said.append)
-        assert said[0].endswith(f"not running: {', '.join(out)}"), said
-        assert "first build of the fuzz targets is slow" in said[0]
+def test_a_target_states_whether_it_runs_clusters():
+    assert [name for name in targets.targets() if targets.runs_clusters(name)] == [
+        "schedule_fuzz", "schedule_async_fuzz", "schedule_membership_fuzz",
+        "schedule_snapshot_fuzz", "node_fuzz"]
+    assert targets.config_of("node_messages_fuzz") == "--config=fuzz"
+    assert targets.config_of("node_fuzz-fast") == "--config=fuzz-cluster-fast"
+    assert fuzzers.flags_of("node_messages_fuzz") == []
+
+
+def test_a_long_report_keeps_its_cause():
+    def frames(name):
+        return "".join(f"    #{i} 0x1 in raft::{name}{i}({'int, ' * 99}) /b/raft/a.cc:{i}\n"
+                       for i in range(99))
+
+    search = "INFO: Seed: 1\n" + "#9\tNEW    cov: 5 ft: 9\nits own output\n" * 999
+    end = "Shadow bytes around the buggy address:\n" + "  0x1: fa fa\n" * 999
+    for cause, summary in (
+            ("==1==ERROR: AddressSanitizer: heap-use-after-free on 0x1", "SUMMARY: AddressSanitizer: x"),
+            ("raft/a.cc:1:2: runtime error: shift by 70", "SUMMARY: UndefinedBehaviorSanitizer: x"),
+            (f"  what():  sizes differ: {'x' * 9999}\n==1== ERROR: libFuzzer: deadly signal",
+             "SUMMARY: libFuzzer: deadly signal")):
+        kept = fuzzers.cause_in(f"{search}{cause}\n{frames('Top')}freed here:\n{frames('Old')}{summary}\n{end}")
+        assert cause[:40] in kept[:60] and "raft::Top0" in kept and kept.endswith(summary), kept
+        assert fuzzers.frames_of(kept) == ["raft::Top0", "raft::Top1", "raft::Top2"]
+        assert len(kept) < 15_000 and kept.count("\n") < 45
 
 
 def test_every_fuzz_target_of_the_project_is_listed():
@@ -418,8 +429,10 @@ def test_exploring_goes_on_and_counts_nothing_twice(folder, store, program):
         explorer.command(budget, folder)
         explorer.checkpoint(model).touch()
         (folder / "said").write_text(json.dumps(
-            {"verdict": "undecided", "reason": "", "transitions": transitions}))
-        assert explorer.outcome(budget, folder, 3).actions == made
+            {"verdict": "undecided", "reason": "", "transitions": transitions,
+             "states": 2 * transitions}))
+        outcome = explorer.outcome(budget, folder, 3)
+        assert (outcome.actions, outcome.states) == (made, 2 * made)
     assert not stale.exists()
 
 
@@ -433,6 +446,17 @@ def test_a_model_that_fills_the_memory_is_incomplete(folder, store, program):
     assert explorer.outcome(Budget(1, [1, 2]), folder, 3).incomplete == [
         "large (the memory limit was reached at 9 states)"]
     assert not explorer.unfinished()
+
+
+@with_store
+def test_an_interrupt_before_the_first_state_leaves_a_model_unfinished(folder, store, program):
+    explorer = Explorer(store, program, [folder / "small.model"])
+    explorer.command(Budget(1, [1, 2]), folder)
+    (folder / "said").write_text(json.dumps(
+        {"verdict": "undecided", "reason": "the search was interrupted",
+         "states": 1, "transitions": 0}))
+    assert not explorer.outcome(Budget(1, [1, 2]), folder, 3).incomplete
+    assert explorer.unfinished()
 
 
 def main():

@@ -128,7 +128,7 @@ def test_what_falls_on_the_merge_base_too_does_not_count(folder):
 
 
 def test_the_report_agrees_that_what_is_old_does_not_count(folder):
-    program = fake_raftproof.write(folder / "bad", bug="log_matching", every=2)
+    program = fake_raftproof.write(folder / "bad", bug="log_matching", every=5)
     parser = options.parser_of_campaigns("")
     parser.set_defaults(seconds=60)
     for judge, code, verdict in ((lambda _, red: {}, 0, "green"),

@@ -75,7 +75,8 @@ def with_folder(test):
 def test_the_verdict_says_what_matters_most(folder):
     red = view_of(folder / "red", ["log_matching: #"])
     assert (red["verdict"], red["sentence"]) == (
-        "red", "1 new violation, outside the fault model")
+        "red", "1 new violation, outside the fault model; 1 required coverage "
+        "goal not reached: cut")
     unfit = view_of(folder / "unfit")
     assert (unfit["verdict"], unfit["never"]) == ("unfit", ["cut"])
     # Also on the merge base of a pull request.
@@ -92,9 +93,10 @@ def test_the_verdict_hides_nothing_that_was_not_done(folder):
     assert overview.overview(Store(folder / "empty"))["verdict"] == "unfit"
     part = view_of(folder / "part", ["x: #"], could={}, how="interrupted",
                    shard=[2, 4], excused=[falls.name_of("x: #")])
-    assert part["sentence"] == (
-        "no new violations; 1 known violation not fixed; a campaign was "
-        "interrupted; only 1 of 4 shards are in the store"), part
+    assert (part["verdict"], part["sentence"]) == (
+        "unfit", "only 1 of 4 shards are in the store (missing: 1, 3-4); shard 2 "
+        "did not finish (interrupted); 1 known violation not fixed, which can "
+        "hide other bugs with the same signature"), part
     dead = view_of(folder / "dead", could={}, engines={
         "pct": dict(any_run("")["engines"]["pct"], died=1)})
     assert 'message="an engine failed: pct"' in junit.junit(dead)
@@ -164,8 +166,7 @@ def test_each_form_takes_any_evidence(folder):
     assert place["artifactLocation"]["uri"] == "invariants/replication/log_matching.cc"
     assert len(results[1]["locations"]) == 1
     text = markdown.markdown(view)
-    rows = [line for line in text.splitlines() if line.startswith("| new")]
-    assert len(rows) == 2 and "<script>" not in text, text
+    assert text.count("\n### New violation") == 2 and "<script>" not in text, text
     html = page.page(view)
     assert "<script" not in html and html.count("<summary>new") == 0
     assert html.count('badge new">') == 2
@@ -362,7 +363,7 @@ def test_commands_write_files_and_name_a_fall_by_its_beginning(folder):
     store.add_fall(dict(store.falls()[fall], told={"night": 1e9}))
     code, said = ask("trace", "log_", "--program", program)
     assert code == 0 and "log_matching: </pre>" in said, said
-    assert "\nnew: " in said and "outside the fault model" in said, said
+    assert said.startswith("New violation") and "outside the fault model" in said, said
     assert (folder / f"store/report/{fall}.html").exists()
     for path in store.exhibits(fall):
         path.unlink()

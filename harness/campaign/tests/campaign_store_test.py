@@ -148,6 +148,24 @@ def test_a_slice_that_was_killed_keeps_its_seeds():
     assert twice["twice"] == 4
 
 
+def test_a_violation_that_passed_and_fails_again_is_a_regression_with_any_hash():
+    """A shared library may change while the program does not."""
+    for fixed_with in OLD, MENDED:
+        for back_with in OLD, MENDED, AGAIN:
+            fall = dict(fell("first", 10, OLD), told={"first": 11})
+            for time in 20, 40:
+                fall = falls.passed(falls.passed(fall, fixed_with, time), fixed_with, time + 1)
+                assert falls.state(fall) == "fixed" and len(fall["replays"]) == time // 20
+                fall = falls.join(fall, fell(f"at {time}", time + 10, back_with))
+                assert falls.state(fall) == "returned" and falls.is_red(fall, ["next"])
+
+
+def test_a_find_that_never_replayed_is_not_fixed_by_another_silent_replay():
+    fall = falls.replayed(fell("first", 10, OLD), OLD, 10, fell=False)
+    assert falls.state(falls.passed(fall, OLD, 20)) == "flaky"
+    assert falls.state(falls.passed(fall, MENDED, 20)) == "fixed"
+
+
 def any_store(folder, draw):
     """A store with some of a few falls, runs, features and inputs."""
     store = Store(folder)

@@ -57,19 +57,49 @@ def expect(got, code, *texts):
 
 
 def test_a_bug_is_new_known_fixed_and_returned():
-    expect(campaign("life", "bad"), 1, "new: log_matching: of 1 and 2",
-           "00000002-", "ci/campaign trace log_matching-")
+    expect(campaign("life", "bad"), 1, "New violation log_matching-",
+           "A node <b>fell</b>.", "ci/campaign trace log_matching-")
     expect(campaign("life", "bad"), 0, "still reproduces",
-           "No new violations; 1 known violation seen again")
+           "No new violations; 1 known violation not fixed, which can hide other bugs")
     expect(campaign("life", "good"), 0, "does not reproduce since")
-    expect(campaign("life", "bad"), 1, "regression, ")
-    expect(campaign("life", "bad"), 1, "regression, ")  # Until it is mended.
+    expect(campaign("life", "bad"), 1, "Regression log_matching-")
+    expect(campaign("life", "bad"), 1, "Regression log_matching-")  # Until it is mended.
+
+
+def report(store):
+    return subprocess.run((CAMPAIGN, "report", "--store", FOLDER / store, "--program", FOLDER / "good"),
+                          text=True, stdout=subprocess.PIPE, check=True).stdout
+
+
+def test_a_known_violation_that_ends_most_runs_must_be_fixed_first():
+    words = "--engines", "calm"
+    expect(campaign("most", "always", *words), 1)
+    advice = "Inconclusive: known violations ended 100 of 100 runs", "; fix log_matching-06c596c5 first"
+    expect(campaign("most", "always", *words), 3, *advice)
+    expect((0, report("most")), 0, *advice)
+    expect(campaign("most", "always", *words, "--until-violation"), 0, "No new violations")
+
+
+def test_a_shard_judges_itself_and_the_report_judges_all():
+    def shard(number):
+        expect(campaign("parts", "good", "--seed", "7", "--shard", f"{number}/3", runs=4), 0,
+               "No new violations")
+        return report("parts")
+
+    assert shard(2).startswith("Inconclusive: only 1 of 3 shards are in the store (missing: 1, 3)")
+    assert shard(1).startswith("Inconclusive: only 2 of 3") and shard(3).startswith("Passed")
+    # A repeated shard that is killed before its first result.
+    process = start("parts", "stays", "--seed", "7", "--shard", "2/3", runs=10**6)
+    wait_for(lambda: list((FOLDER / "parts").glob("work/*/slot-*/said")))
+    process.kill()
+    process.communicate()
+    assert report("parts").startswith("Inconclusive") and shard(2).startswith("Passed")
 
 
 def test_every_advice_names_the_store_and_no_key_is_printed():
     _, said = campaign("advice", "bad")
     advice = [line for line in said.splitlines() if "campaign trace" in line]
-    assert len(advice) == 2, said  # In the progress and in the summary.
+    assert len(advice) == 1, said
     assert all(line.endswith(f"--store {FOLDER.resolve()}/advice")
                for line in advice), said
     assert "of # and #" not in said, said
@@ -168,6 +198,7 @@ def test_signals_end_it_in_seconds_with_everything_kept():
         said, _ = process.communicate(timeout=60)
         assert time.monotonic() - asked < 20
         expect((process.returncode, said), 0, "INTERRUPTED: the campaign stop")
+        assert report("asked").startswith("Inconclusive: the campaign did not finish (interrupted)")
     assert len(Store(FOLDER / "asked").runs()) == 3
 
 
@@ -181,7 +212,7 @@ def test_what_an_ended_campaign_had_no_time_for_is_done_by_the_next():
         process.communicate(timeout=60)
         (name, _), = store.falls().items()
         assert not list(store.path.glob("falls/*/*.story.txt"))
-        expect(campaign(store.path, "bad", runs=1), number == signal.SIGKILL,
+        expect(campaign(store.path, "rare", runs=1), number == signal.SIGKILL,
                "still reproduces", "minimizing 1 violation")
         shortest = store.exhibits(name)[0]
         assert shortest.name.startswith("00000002-"), shortest
@@ -288,7 +319,7 @@ def test_a_milestone_that_is_missed_and_an_engine_that_dies_are_said():
     expect(campaign("fit", "unfit"), 3,
            "GOAL NOT REACHED: seen_never (expected within 1,000 eligible")
     expect(campaign("deaths", "dies", seconds=4), 1,
-           " failed: SIGABRT: terminate called: no entry 7")
+           " failed: SIGABRT\n  terminate called: no entry 7")
     # It is known now.
     expect(campaign("deaths", "dies", seconds=4), 3, " failed: SIGABRT")
 
@@ -376,7 +407,9 @@ def main():
     with tempfile.TemporaryDirectory() as folder:
         FOLDER = pathlib.Path(folder)
         fake_raftproof.write(FOLDER / "good")
-        fake_raftproof.write(FOLDER / "bad", bug="log_matching", every=2)
+        fake_raftproof.write(FOLDER / "bad", bug="log_matching", every=4)
+        fake_raftproof.write(FOLDER / "rare", bug="log_matching", every=10**9)
+        fake_raftproof.write(FOLDER / "always", bug="log_matching", every=1)
         fake_raftproof.write(FOLDER / "stays", stays=True)
         fake_raftproof.write(FOLDER / "falls-and-stays", bug="log_matching",
                              every=2, stays=True)

@@ -5,14 +5,18 @@ default_campaign_test.py RAFTPROOF RAFTPROOF_WITH_A_MUTANT_OF_THE_NODE
 
 import json
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
 import unittest
+from unittest import mock
 from xml.etree import ElementTree
 
 from harness.campaign import falls, promote
+from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.commands.canary_command import MUTANTS
+from harness.campaign.engines import models, table
 from harness.campaign.program import Program
 from harness.campaign.store import Store, story_of
 from harness.support.paths import ROOT
@@ -44,20 +48,34 @@ class DefaultCampaignTest(unittest.TestCase):
     def summary(self, *words):
         return json.loads(self.campaign("--json", *words).stdout)
 
-    def test_a_limit_on_runs_or_actions_leaves_a_turn_for_core_and_node(self):
+    def test_a_limit_on_runs_or_actions_leaves_a_turn_for_each_engine(self):
         for limit in ("--runs=60", "--actions=120k"):
             run = self.summary(limit)
-            self.assertGreater(run["engines"]["node"]["actions"], 0)
-            self.assertGreater(run["engines"]["guided"]["actions"], 0)
-            self.assertTrue(STRATEGIES & set(run["engines"]))
-            self.assertEqual(set(run["backends"]), {"core", "node"})
+            self.assertEqual({name for name, row in run["engines"].items() if row["actions"]},
+                             STRATEGIES | {"guided", "node", "rapidcheck", "explore"})
+            self.assertEqual(set(run["backends"]), {"core", "node", "core or node"})
+
+    def test_the_model_checker_completes_the_small_models_and_then_starts_from_runs(self):
+        small = models.stored_models(large=False)
+        self.assertGreater(len(small), 25)
+        with (mock.patch.object(models, "SMALL_STATES_MAX", 1000),
+              mock.patch.object(Campaign, "slice_seconds", return_value=60)):
+            sizes = [int(re.search(r"^states=(\d+)", model.read_text(), re.M)[1])
+                     for model in models.stored_models(large=False)]
+            program, store = Program(PROGRAM), Store(self.store)
+            engine = table.explorer("", table.Context(program, store))
+            campaign = Campaign(store, Plan(600, start=1, runs=1), [engine], program.build, mock.Mock())
+            campaign.run()
+        row = campaign.close()["engines"]["explore"]
+        self.assertEqual((row["models"], row["runs"]), (len(sizes), 1))
+        self.assertGreater(row["states"], sum(sizes))
 
     def test_it_finds_and_minimizes_a_bug_of_the_node(self):
         done = self.campaign("--until-violation", program=MUTANT, code=1)
-        self.assertIn(f"new, seen 1 time: {INVARIANT}", done.stdout)
+        self.assertIn(f"New violation {INVARIANT}-", done.stdout)
         store = Store(self.store)
         (name, record), = store.falls().items()
-        self.assertEqual(falls.sample(record)["engine"], "node")
+        self.assertIn(falls.sample(record)["engine"], ("node", "rapidcheck"))
         shortest = store.exhibits(name)[0]
         self.assertIn(INVARIANT, story_of(shortest).read_text())
         done = self.command("trace", name, "--store", self.store, program=MUTANT)
@@ -73,7 +91,7 @@ class DefaultCampaignTest(unittest.TestCase):
     def test_the_canary_of_the_node_passes_only_with_its_mutant(self):
         words = "canary", "--falls", INVARIANT
         done = self.command(*words, "--for", "9m", program=MUTANT)
-        self.assertIn("Canary passed: node found", done.stdout)
+        self.assertRegex(done.stdout, "Canary passed: (node|rapidcheck) found")
         self.command(*words, "--for", "1s", code=3)
 
     def test_options_that_exclude_the_node_are_reported(self):
@@ -83,7 +101,7 @@ class DefaultCampaignTest(unittest.TestCase):
             done = self.campaign(*words)
             self.assertRegex(done.stderr,
                              f"not running the engine node: .*{reason}")
-            self.assertRegex(done.stdout, r"Engines not run:\n.*\bnode\b")
+            self.assertRegex(done.stdout, r"Engines not run: .*\bnode\b")
             done = self.campaign(*words, "--engines", "node", code=2)
             self.assertRegex(done.stderr, f"--engines node: .*{reason}")
 
@@ -102,8 +120,8 @@ class DefaultCampaignTest(unittest.TestCase):
         self.assertNotIn("leader elected", run["not_reached"])
         self.assertIn("pct", run["engines_not_run"])
         text = self.campaign(*words).stdout
-        self.assertRegex(
-            text, rf"Coverage goals not reached \(node\):\n(  .*\n)*  .*{goal}")
+        first = run["left_out_by_backend"]["node"]["not_reached"][0]
+        self.assertRegex(text, rf"Coverage goals not reached \(node\): {first}.*\n(  .*\n)*  .* and \d+ more\n")
         self.command("report", "--store", self.store)
         report = self.store / "report"
         view = json.loads((report / "report.json").read_text())

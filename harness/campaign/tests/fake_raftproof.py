@@ -116,6 +116,7 @@ if sys.argv[1] == "explain":
     assert words == ["--json"], words
     print(dumps(dict(strategies=[dict(name="calm"), dict(name="wild")],
                           program=dict(options=dict(run=["--guided"] * {guides},
+                                                    explore=["--from-runs"] * {guides},
                                                     rapidcheck=["--runs"])),
                           invariants=[dict(name="soft")])))
     sys.exit(0)
@@ -126,7 +127,8 @@ if "--wrong" in words:
     print("raftproof run: --wrong: unknown; see --help", file=sys.stderr)
     sys.exit(2)
 def explore():
-    return dict(verdict="all", reason="", states=9, transitions=20)
+    return dict(verdict="all", reason="", states=9, transitions=20,
+                from_runs=dict(seeds=1, run_actions=100))
 
 if sys.argv[1] == "rapidcheck":
     print(dumps(dict(run(), violation=None, ignored=[])))

@@ -34,7 +34,8 @@ def run_campaign(words: list[str], environment: dict[str, str]) -> None:
             signal.signal(number, signal.SIG_IGN)
         os.environ.clear()
         os.environ.update(environment)
-        sys.stdout, sys.stderr = open(1, "w"), open(2, "w", 1, errors="backslashreplace")
+        sys.stdout, sys.stderr = (open(1, "w", closefd=False),
+                                  open(2, "w", 1, errors="backslashreplace", closefd=False))
         sys.argv = words
         runpy.run_module("harness.campaign", run_name="__main__")
     except SystemExit as stop:

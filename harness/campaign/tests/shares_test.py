@@ -8,7 +8,7 @@ import tempfile
 import unittest
 from unittest import mock
 
-from harness.campaign import goals
+from harness.campaign import build, goals
 from harness.campaign.bandit import Shares
 from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.engines import choose, table, targets
@@ -77,11 +77,12 @@ class AllEnginesTest(unittest.TestCase):
 
     def campaign(self, names, seconds, jobs):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        program = Program(fake_raftproof.write(folder / "raftproof"))
+        program = Program(fake_raftproof.write(folder / "raftproof", guides=True))
         store, built = Store(folder / "store"), dict.fromkeys(targets.targets(), program.path)
-        options = argparse.Namespace(strategy=None, engines=names, seconds=seconds, flags=[])
-        with (mock.patch.multiple(table, can_guide=lambda _: True, build=lambda *_: built),
-              mock.patch.object(targets, "built_already", return_value=built)):
+        options = argparse.Namespace(strategy=None, engines=names, seconds=seconds, flags=[],
+                                     mode="batch", program=None, subject=None, rest=[])
+        with (mock.patch.object(table, "build", return_value=built),
+              mock.patch.object(build, "why_no_fuzzers", return_value=None)):
             engines = choose.choose(store, program, options, [], self.fail)
         campaign = Campaign(store, Plan(seconds, jobs), engines, program.build, None)
         self.addCleanup(campaign.close)
@@ -113,12 +114,13 @@ class AllEnginesTest(unittest.TestCase):
     def test_each_gets_a_turn_and_its_reserved_part(self):
         named = ["strategies", "guided", "node", "server", "rapidcheck", "explore", "fuzz"]
         for names, seconds, jobs in ((None, 600, 2), (None, 1800, 1), (named, 1200, 2),
-                                     (named, 1200, 16), (named, 18000, 2)):
+                                     (named, 1200, 16), (["all"], 18000, 2), (None, 60, 2),
+                                     (None, 60, 1), (None, 60, 4)):
             with self.subTest(seconds=seconds, jobs=jobs):
                 campaign = self.campaign(names, seconds, jobs)
                 spent = self.schedule(campaign, random.Random(seconds))
                 self.assertTrue(all(spent.values()), spent)
-                self.assertLessEqual(set(self.SLOW), set(campaign.shares.reserved))
+                self.assertLessEqual(set(self.SLOW[:1 if seconds == 60 else None]), set(campaign.shares.reserved))
                 for name, part in campaign.shares.reserved.items():
                     self.assertGreater(spent[name], 0.9 * part * seconds * jobs, name)
 

@@ -255,7 +255,7 @@ class SubjectTest(CampaignCase):
         self.assertNotIn("](b)", markdown)
         self.assertNotIn("a](b)", (folder / "report.sarif").read_text())
         self.assertIn("<script>", ElementTree.parse(folder / "report.xml").find(
-            "*/failure").get("message"))
+            "*/failure").text)
 
     def test_an_invalid_reply_ends_the_campaign(self):
         # Only the adapter of a slice misbehaves, not that of the trial run.

@@ -32,6 +32,8 @@ COUNTER = pathlib.Path(sys.argv.pop(1)).resolve()
 SEARCH = "--engines=node", "--jobs=1", "--seed=1", "--runs=8", "--for=9m"
 LATE = "^(?!no_panic|no_machine_failure)"
 QUICK = *SEARCH, "--no-minimize"
+# The counter's bugs end most runs. Only this search can pass beside a known one.
+FIRST = *QUICK, "--until-violation"
 
 
 class VerdictsTest(unittest.TestCase):
@@ -66,7 +68,7 @@ class VerdictsTest(unittest.TestCase):
     def test_a_report_is_about_the_users_code(self):
         self.build("wrong")
         output = self.campaign([1], *SEARCH)
-        self.assertLess(output.index("1 new violation"), output.index("An action is"))
+        self.assertLess(output.index("without a cluster"), output.index(" actions in "))
         (row,) = self.report()["falls"]
         self.assertEqual(row["commit"], "")
         page = (self.work / "report/report.html").read_text()
@@ -84,13 +86,33 @@ class VerdictsTest(unittest.TestCase):
         self.assertRegex(row["signature"], "^no_panic: crash: .* in Counter::Apply")
         self.assertEqual(row["state"], "new")
         self.assertIn("Counter::Apply", row["story"])
-        self.assertIn("still reproduces", self.campaign([0], *QUICK))
+        self.assertIn("still reproduces", self.campaign([3], *QUICK))
         self.build("restore")
         self.campaign([1], *QUICK)
         self.assertEqual(self.state("Counter::Restore"), "new")
         self.build("none")
         self.campaign([0], *QUICK)
         self.assertEqual(self.state("Counter::"), "fixed")
+
+    def test_a_regression_outside_the_programs_file_fails(self):
+        (self.work / "counter").write_text(f'#!/bin/sh\nFAULTS=$(cat "$0.so") exec "{COUNTER}" "$@"\n')
+        (self.work / "counter").chmod(0o755)
+        for faults, code, state in ("late", 1, "new"), ("none", 0, "fixed"), ("late", 1, "returned"):
+            (self.work / "counter.so").write_text(faults)
+            self.campaign([code], *FIRST, f"--seed={len(state)}")
+            self.assertEqual(self.state(LATE), state)
+
+    def test_a_slice_that_hangs_have_stopped_gives_no_pass(self):
+        self.build("none")
+        engine, folder = NodeStrategy(Program(self.work / "counter")), self.work / "slice"
+        piece = slices.Slice(engine, Budget(60, [1, 2]), folder)
+        piece.wait()
+        self.assertEqual(piece.outcome().doubt, "")
+        report = json.loads((folder / "said").read_text())
+        for reason, doubt in ("the search was interrupted", ""), ("too many hangs", "too many hangs"):
+            report["search"] |= {"verdict": "inconclusive", "reason": reason, "ended_by_itself": False}
+            (folder / "said").write_text(json.dumps(report))
+            self.assertEqual(piece.outcome().doubt, doubt)
 
     def test_an_endless_loop_has_a_trace(self):
         self.build("loop")
@@ -101,7 +123,9 @@ class VerdictsTest(unittest.TestCase):
         self.build("early")
         self.campaign([1], *QUICK)
         (self.work / "list").write_text(self.report()["falls"][0]["name"])
-        self.campaign([0], *QUICK, "--acknowledged=list")
+        self.assertRegex(self.campaign([3], *QUICK, "--acknowledged=list"),
+                         r"ended 8 of 8 runs.* fix no_machine_failure-\w+ first")
+        self.campaign([0], *FIRST, "--acknowledged=list")
         self.build("rejects")
         self.campaign([1], *QUICK, "--acknowledged=list")
         self.assertEqual(self.state("exception in Restore: bad count #$"), "new")
@@ -109,14 +133,14 @@ class VerdictsTest(unittest.TestCase):
     def test_the_signature_of_release_060_still_names_all_exceptions(self):
         self.build("rejects")
         (self.work / "list").write_text("no_machine_failure: exception")
-        self.assertIn("seen again", self.campaign([0], *QUICK, "--acknowledged=list"))
+        self.assertIn("1 known violation", self.campaign([0], *FIRST, "--acknowledged=list"))
 
     def test_an_exception_of_release_060_stays_known_without_a_trace(self):
         record = falls.fall("no_machine_failure: exception", kind="schedule", inside_atlas=True)
         record["sightings"]["a"] = falls.sighting(
             1, "node", 1, {"sum": "", "commit": ""}, "", "Apply throws on node 3")
         Store(self.store).add_fall(dict(record, told={"a": 1}))
-        for faults, code in ("rejects", 1), ("early", 0):
+        for faults, code in ("rejects", 1), ("early", 3):
             self.build(faults)
             self.campaign([code], *QUICK)
 
@@ -205,19 +229,20 @@ class VerdictsTest(unittest.TestCase):
             shutil.rmtree(self.store)
             shutil.copytree(self.work / "stale", self.store)
             self.build(faults)
-            self.assertIn("actions do not apply", self.campaign([0], *QUICK, *more))
+            code = 3 if (faults, more) == ("late,", ()) else 0
+            self.assertIn("actions do not apply", self.campaign([code], *QUICK, *more))
             self.assertEqual(self.state(LATE), state)
 
     def test_a_violation_fails_every_night_until_it_is_acknowledged_or_fixed(self):
         self.build("late")
-        words = *QUICK, "--acknowledged=list"
+        words = *FIRST, "--acknowledged=list"
         self.assertIn("cannot read list", self.campaign([2], *words))
         (self.work / "list").write_text("")
         self.campaign([1], *words)
         self.assertIn("1 known violation", self.campaign([1], *words, "--seed=2"))
         (row,) = self.report()["falls"]
         self.assertEqual((row["state"], row["red"]), ("known", True))
-        self.campaign([0], *QUICK)
+        self.campaign([0], *FIRST)
         for code, line in ((0, row["name"]), (0, row["signature"]), (1, f"# {row['name']}"),
                            (0, f"{row['name']}  # Later.")):
             (self.work / "list").write_text(f"# Why.\r\n{line}\r\n")
@@ -261,7 +286,7 @@ case "$*" in *--minimize-for*) echo '{"actions": 7}' ;; minimize*) exec sleep 60
     def test_a_damaged_file_gives_no_pass(self):
         self.build("early")
         self.campaign([1], *QUICK)
-        self.campaign([0], *QUICK, "--seed=2")
+        self.campaign([0], *FIRST, "--seed=2")
         self.assertEqual(self.report()["verdict"], "green")
         whole = self.store.rename(self.work / "whole")
         files = {path.parent: path for path in whole.glob("[fgr]*/**/*.*")}.values()
@@ -269,18 +294,18 @@ case "$*" in *--minimize-for*) echo '{"actions": 7}' ;; minimize*) exec sleep 60
             with self.subTest(path):
                 data = path.read_bytes()
                 path.write_bytes((b"", b"\xff" + data, b"[" * 10**5, data[:-9])[number % 4])
-                for words in ("report",), QUICK, ("merge", "whole"):
+                for words in ("report",), FIRST, ("merge", "whole"):
                     shutil.rmtree(self.store, ignore_errors=True)
                     if words[0] != "merge":
                         shutil.copytree(whole, self.store)
-                    self.campaign([1, 3] if words is QUICK else [0], *words)
+                    self.campaign([1, 3] if words is FIRST else [0], *words)
                     self.assertNotEqual(self.report()["verdict"], "green", words)
                 path.write_bytes(data)
 
     def test_a_change_fails_if_it_makes_a_known_violation_more_frequent(self):
         change = self.build("early")
         self.campaign([1], *QUICK)
-        for code, faults in (0, "early"), (1, "none"):
+        for code, faults in (3, "early"), (1, "none"):
             tree = mock.Mock(built=lambda *_, faults=faults: self.build(faults, "base"))
             with (mock.patch.object(bisect, "Tree", return_value=contextlib.nullcontext(tree)),
                   mock.patch.object(pr_command, "git", return_value=""),

@@ -81,6 +81,7 @@ class WordingTest(unittest.TestCase):
             "Duration": "2m00s on 4 cores in 2 shards, started "
                         "2001-09-09 01:46 UTC",
             "Work": "3,000 runs and 3,000,000 simulated actions",
+            "Checks": "0 histories checked for linearizability, 0 states explored",
             "Engines": "pct", "Command": "ci/campaign --for 1m",
             "Coverage goals not reached (simulator)": "cut"})
 
