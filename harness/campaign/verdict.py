@@ -7,6 +7,7 @@ took place in others.
 
 import dataclasses
 import itertools
+import math
 from collections.abc import Collection, Iterator
 from typing import Any
 
@@ -96,6 +97,14 @@ def gaps_in_the_plan(last: list[Record], planned: Collection[int]) -> Iterator[s
         yield f"{NO_ACTION} in {subject(idle)}"
 
 
+def tolerated(made: int, is_backend: bool) -> float:
+    """How many runs known violations may end. A pass has to show that this is the
+    minority: by 2 standard errors, or with a share of at most a quarter."""
+    if is_backend or not made:
+        return made / 2 if made >= BACKEND_RUNS_MIN else math.inf
+    return max(made / 2 - math.sqrt(made), made / 4)
+
+
 def hidden_by(last: list[Record], known: Collection[str]) -> Iterator[str]:
     """A run ends at its first violation, so it tests nothing after that."""
     backends: Record = {}
@@ -107,7 +116,7 @@ def hidden_by(last: list[Record], known: Collection[str]) -> Iterator[str]:
                 runs.add_clusters(backends, f" of the {name}", more)
     for where, total in backends.items():
         ended = {name: times for name, times in total["ended"].items() if name in known}
-        if 2 * sum(ended.values()) > total["runs"] >= (BACKEND_RUNS_MIN if where else 1):
+        if sum(ended.values()) > tolerated(total["runs"], is_backend=bool(where)):
             yield (f"known violations ended {sum(ended.values()):,} of {total['runs']:,} runs{where}, so "
                    f"the rest was not searched; fix {max(ended, key=lambda name: ended[name])} first")
             return

@@ -103,6 +103,19 @@ def test_the_verdict_hides_nothing_that_was_not_done(folder):
 
 
 @with_folder
+def test_known_violations_must_end_a_clear_minority_of_the_runs(folder):
+    name = falls.name_of("x: #")
+    for number, (verdict, *backends) in enumerate((
+            ("green", (5, 20)), ("unfit", (6, 20)), ("green", (40, 100)), ("unfit", (41, 100)),
+            ("green", (4900, 10_000)), ("green", (1, 4)), ("green", (0, 0)),
+            ("green", (0, 1000), (19, 19)), ("unfit", (0, 1000), (11, 20)))):
+        view = view_of(folder / str(number), ["x: #"], could={}, excused=[name], clusters={
+            backend: {"runs": made, "ended": {name: ended}}
+            for backend, (ended, made) in zip(("core", "node"), backends)})
+        assert view["verdict"] == verdict, (backends, view["sentence"])
+
+
+@with_folder
 def test_a_fall_of_a_shard_with_a_build_of_its_own_is_new(folder):
     view_of(folder, ["x: #"], shard=[1, 2])
     store = Store(folder)

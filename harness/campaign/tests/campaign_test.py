@@ -407,7 +407,7 @@ def main():
     with tempfile.TemporaryDirectory() as folder:
         FOLDER = pathlib.Path(folder)
         fake_raftproof.write(FOLDER / "good")
-        fake_raftproof.write(FOLDER / "bad", bug="log_matching", every=4)
+        fake_raftproof.write(FOLDER / "bad", bug="log_matching", every=8)
         fake_raftproof.write(FOLDER / "rare", bug="log_matching", every=10**9)
         fake_raftproof.write(FOLDER / "always", bug="log_matching", every=1)
         fake_raftproof.write(FOLDER / "stays", stays=True)

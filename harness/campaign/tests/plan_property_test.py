@@ -48,7 +48,7 @@ class Plan:
 
 def any_plan(draw):
     plan = Plan(draw.choice((1, 1, 2, 3, 5, 12)), draw.choice(("", "run 7")),
-                draw.choice(("commit", "hash", "subject")), draw.choice((0, 0, 0, 10, 50, 90)),
+                draw.choice(("commit", "hash", "subject")), draw.choice((0, 0, 0, 10, 40, 51)),
                 draw.random() < 0.2, [])
     trouble = draw.choice((0, 0.5, 1)) / plan.shards
     for shard in range(1, plan.shards + 1):
