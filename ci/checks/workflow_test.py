@@ -108,7 +108,7 @@ class Host:
         subprocess.run((tool("clang++"), "-fprofile-instr-generate",
                         "-fcoverage-mapping", "raft/counted.cc", "-o",
                         "bin/counted"), cwd=self.folder, check=True)
-        for label in ["//harness:raftproof", "//harness:campaign_raftproof",
+        for label in ["//harness:raftproof", "//harness:campaign_raftproof", "//harness:raftproof_server",
                       *targets.targets().values()]:
             name = label[2:].replace(":", "/")
             for folder in ("built", "covered"):

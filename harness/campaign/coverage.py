@@ -5,6 +5,7 @@ A record of the whole; of two measurements the later one counts:
     files       covered lines and all lines, by path
     functions   by `path:line`: the name, the last line, and who reached it
     branches    by `path:line:column`: which way nobody went
+    sites       by folder: the mutation sites on executed lines, and all of them
     history     of all measurements: time, covered lines, all lines
 """
 
@@ -12,10 +13,13 @@ import json
 import re
 import subprocess
 
-from harness.support import toolchain
+from harness.support import library_sources, token_mutants, toolchain
+from harness.support.paths import ROOT
 
-OURS = re.compile(r"(?:^|/)(raft/(?!example/)\S+\.(?:cc|h))$")
+OURS = re.compile(r"(?:^|/)(raft/(?!example/(?!kv/|kv_server/))\S+\.(?:cc|h))$")
+FOLDER = re.compile(r"raft(?:/cluster|/example)?(?:/\w+(?=/))?")
 COUNT, FILE, KIND = 4, 5, 7  # Places in a region; code has kind 0.
+GAP = 3  # The kind of the space between statements.
 
 
 def tool(name, *words, **options):
@@ -34,7 +38,7 @@ def export(binary, raw_profiles, folder):
 
 def path_of(name):
     found = OURS.search(name)
-    return found[1] if found else None
+    return found[1] if found and not library_sources.is_test_support(found[1]) else None
 
 
 def functions_of(data, engine):
@@ -77,9 +81,12 @@ def lines_of(data):
         # Inner regions come after those that they are in.
         counts = {}
         for region in function["regions"]:
-            if region[FILE] == 0 and region[KIND] == 0:
-                counts.update(dict.fromkeys(range(region[0], region[2] + 1),
-                                            region[COUNT]))
+            if region[FILE] != 0 or region[KIND] not in (0, GAP):
+                continue
+            if region[KIND] == 0:  # Other code on its first line may have run.
+                counts[region[0]] = max(counts.get(region[0], 0), region[COUNT])
+            counts.update(dict.fromkeys(range(region[0] + 1, region[2] + 1),
+                                        region[COUNT]))
         lines.update(counts)
         covered.update(line for line, count in counts.items() if count)
     return found
@@ -102,6 +109,20 @@ class Coverage:
             old[0].update(covered)
             old[1].update(lines)
 
+    def sites(self) -> dict[str, list[int]]:
+        """A site outside functions has no line to execute. In a file that no engine
+        links, every site counts."""
+        found: dict[str, list[int]] = {}
+        for path in filter(path_of, library_sources.below(ROOT / "raft")):
+            text = (ROOT / path).read_text()
+            covered, lines = self.lines.get(path, ((), None))
+            for line in (mutant.line(text) for mutant in token_mutants.mutants_of(path, text)):
+                if lines is None or line in lines:
+                    row = found.setdefault(FOLDER.search(path)[0], [0, 0])
+                    row[0] += line in covered
+                    row[1] += 1
+        return dict(sorted(found.items()))
+
     def record(self, time, commit):
         names = tool("cxxfilt", input="\n".join(
             row["name"] for row in self.functions.values())).splitlines()
@@ -110,7 +131,7 @@ class Coverage:
         files = {path: [len(covered), len(lines)] for path,
                  (covered, lines) in sorted(self.lines.items())}
         return {"time": time, "commit": commit, "functions": self.functions,
-                "files": files, "history": [
+                "sites": self.sites(), "files": files, "history": [
                     [time, *map(sum, zip(*files.values()))]],
                 "branches": {place: ("neither way", "never false",
                                      "never true")[ways]

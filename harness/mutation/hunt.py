@@ -23,10 +23,11 @@ That does not apply to --all, --full and libFuzzer's engines.
     ci/hunt --random 100 --seed 7 raft/log
                        100 random one-token mutants of the files in raft/log
 
-With --random, each mutant meets the default campaign (20M actions unless
---actions is given) and, if it survives, the unit tests of its module. Survivors
-are listed and saved as patches in out/hunt/random/. They do not affect the exit
-code, because some are equivalent to the original.
+With --random, all mutants share one build, and meet all engines. Each has a
+brief trial alone. The survivors then search in groups, each for --for (30s) or
+--actions, and last meet the unit tests of their module. Survivors are listed
+and saved as patches in out/hunt/random/. They do not affect the exit code,
+because some are equivalent to the original.
 
 Runs, actions and seconds are medians until the first violation; `>N` means not
 found within N. The trace column shows the length before and after minimization.
@@ -54,15 +55,16 @@ import tempfile
 import time
 
 from harness.campaign.build import SERVER_SIMULATION
+from harness.campaign.engines.table import Unknown
 from harness.mutation import (engines, mutant_tests, random_hunt,
                               regression_traces, relink, scoreboard)
 from harness.mutation.engines import CAMPAIGN, LIBFUZZER, MIXED, SERVER
 from harness.mutation.hunt_tree import SERVERS, Built, Workshop, build, build_each
 from harness.mutation.hunting import Hunt, say
-from harness.mutation.mutant_programs import label_for
+from harness.mutation.mutant_programs import LABEL, label_for
 from harness.mutation.planted_bugs import planted_bugs
 from harness.mutation.shared_build import MUTANTS_MIN, SharedBuild
-from harness.support import children, units
+from harness.support import children, token_mutants, units
 from harness.support.building import Failed
 from harness.support.paths import ROOT
 
@@ -207,6 +209,11 @@ def parse_options():
                         help="generate and test N random mutants")
     parser.add_argument("--seed", type=int, metavar="S",
                         help="selects the random mutants (default: the time)")
+    parser.add_argument("--same-as", metavar="FILE",
+                        help="with --random: take the mutants from an earlier "
+                             "--json,\nas far as their lines still exist")
+    parser.add_argument("--no-tests", action="store_true",
+                        help="with --random: run only the engines")
     parser.add_argument("--relink", action="store_true",
                         help="reuse the checkout's default build, not a faster "
                              "one\nin a copy")
@@ -216,7 +223,7 @@ def parse_options():
                         help="only run the mutants' tests and canaries")
     parser.add_argument("--engines", default=MIXED, metavar="A,B",
                         help="comma-separated engines, or `all` (default: "
-                             "mixed)")
+                             "mixed,\nand with --random all)")
     parser.add_argument("--for", dest="seconds", type=units.seconds,
                         metavar="TIME",
                         help="time limit per mutant, engine and seed, like 30s "
@@ -250,13 +257,15 @@ def parse_options():
                                           for key, value in vars(options).items()
                                           if key not in ("name", mode)):
             parser.error(f"--{mode} takes only the names of mutants")
-    if options.random is None and options.seed is not None:
-        parser.error("--seed needs --random")
+    for name in ("seed", "same_as", "no_tests"):
+        if options.random is None and getattr(options, name) is not parser.get_default(name):
+            parser.error(f"--{name.replace('_', '-')} needs --random")
     if options.random and (options.all or options.full or options.new or
-                           options.store or options.keep or options.seeds or
-                           options.engines != MIXED):
-        parser.error("--random works only with --seed, --actions, --for and "
-                     "--json")
+                           options.store or options.keep or options.seeds):
+        parser.error("--random works only with --seed, --same-as, --engines, "
+                     "--no-tests, --actions, --for and --json")
+    if options.same_as and (options.name or options.seed is not None):
+        parser.error("--same-as selects the mutants; omit the paths and --seed")
     if options.relink and may_fuzz(options):
         parser.error("--relink cannot build libFuzzer's engines")
     if options.seed is None:
@@ -272,8 +281,8 @@ def parse_options():
     if options.seeds < 1:
         parser.error("--seeds must be at least 1")
     if options.seconds is None:
-        options.seconds = (SECONDS_WITH_ACTIONS
-                           if options.actions or options.random else SECONDS)
+        options.seconds = (SECONDS_WITH_ACTIONS if options.actions else
+                           random_hunt.SECONDS if options.random else SECONDS)
     if options.full:
         options.engines = "all"
     return options
@@ -313,14 +322,20 @@ def finish(hunt):
 
 def hunt_at_random(options):
     try:
-        sources = random_hunt.sources_below(options.name or
-                                            random_hunt.DEFAULT_PATHS)
+        candidates = (
+            random_hunt.earlier_mutants(options.same_as) if options.same_as else
+            token_mutants.shuffled(ROOT, random_hunt.sources_below(
+                options.name or random_hunt.DEFAULT_PATHS), options.seed))
+        if not candidates:
+            raise ValueError("there is no line to mutate")
     except ValueError as error:
         refuse(error)
     subprocess.run([ROOT / "ci/setup"], check=True)
     with Workshop():
         try:
-            return random_hunt.run(options, sources)
+            return random_hunt.run(options, candidates)
+        except Unknown as error:
+            refuse(error)
         except Failed as error:
             sys.exit(f"ci/hunt: {error}")
 
@@ -332,7 +347,7 @@ def may_fuzz(options) -> bool:
 
 def make_relinker(folder, bugs, options):
     """None if each mutant is to be built in a copy of the project."""
-    labels = sorted({random_hunt.PROGRAM, *map(label_for, bugs)})
+    labels = sorted({LABEL, *map(label_for, bugs)})
     try:
         if len(bugs) >= MUTANTS_MIN and not may_fuzz(options):
             return SharedBuild(bugs, "" if options.relink else "opt",
@@ -369,7 +384,7 @@ def main():
         say("building the unmodified program (the first build takes minutes) "
             "...")
         relinker = make_relinker(folder, bugs, options)
-        hunt.plain = (Built(relinker.program(random_hunt.PROGRAM)) if relinker
+        hunt.plain = (Built(relinker.program(LABEL)) if relinker
                       else build())
         if hunt.plain.complaint:
             sys.exit(f"ci/hunt: unmodified program: {hunt.plain.complaint}")

@@ -2,35 +2,28 @@
 
 import argparse
 import collections
-import contextlib
 import dataclasses
 import json
-import os
 import pathlib
 import tempfile
-import time
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 
-from harness.mutation import engines, relink, scoreboard, token_mutants, workers
-from harness.mutation.engines import Budget
-from harness.mutation.hunt_tree import Built
-from harness.mutation.hunting import KEPT, Hunt, say
-from harness.mutation.planted_bugs import PlantedBug
-from harness.mutation.token_mutants import Mutant
-from harness.support import ran
+from harness.campaign.build import FOR_CAMPAIGNS
+from harness.campaign.engines import table, targets
+from harness.campaign.engines.strategies import MIXED, SERVER
+from harness.campaign.program import Program
+from harness.mutation import switches
+from harness.mutation.comparison.search import cpu_seconds
+from harness.mutation.hunting import KEPT, say
+from harness.mutation.sampling import sample, stages, unit_tests
+from harness.mutation.sampling.programs import Build
+from harness.support import library_sources, token_mutants
 from harness.support.building import Failed
 from harness.support.paths import ROOT
 
-PROGRAM = "//harness:raftproof"
 DEFAULT_PATHS = ["raft/core"]
-DEFAULT_ACTIONS = 20_000_000
-# The tests of a folder that are not in the mutated file's own package.
-FURTHER_TESTS = {
-    "raft/core/": ["//raft:all", "//raft/behaviour:all"],
-    "raft/durable/": ["//raft/durable/...", "//harness/durable:all"],
-    "raft/cluster/node/": ["//harness/durable:recovery_test"],
-}
-TEST_SECONDS = 300
+SECONDS = 30  # For each group, unless there is a limit on actions.
+SERVERS = f"{FOR_CAMPAIGNS}_server"
 CAMPAIGN, TEST, SURVIVED = "campaign", "test", "survived"
 
 
@@ -40,9 +33,11 @@ class Result:
     line: int
     change: str
     code: str
+    repeat: int              # See sample.sites_of.
     outcome: str = SURVIVED  # Or what detected the mutant: CAMPAIGN or TEST.
+    engine: str = ""         # For CAMPAIGN.
     detail: str = ""         # The invariant, the test, or a survivor's patch.
-    seconds: float = 0
+    seconds: float = 0       # Its share of the searches.
     # Failures that the search met, and that also occur without the mutant.
     problems: list[str] = dataclasses.field(default_factory=list)
 
@@ -52,21 +47,18 @@ def sources_below(paths: Sequence[str]) -> list[str]:
     sources: set[str] = set()
     for path in paths:
         target = pathlib.Path(path)
-        target = (target if target.exists() else ROOT / path).resolve()
-        found = [file.relative_to(ROOT).as_posix()
-                 for file in (ROOT / "raft").rglob("*.cc")
-                 if file.is_relative_to(target) and "testing" not in file.parts
-                 and not file.stem.endswith(("_test", "_fuzz"))]
-        if not found:
+        if not (found := library_sources.below((target if target.exists() else ROOT / path).resolve())):
             raise ValueError(f"{path}: no source file of the library is there")
         sources.update(found)
     return sorted(sources)
 
 
-def package_of(source: str) -> str:
-    """The Bazel package of a source file, which may be in a subfolder."""
-    return next(folder.as_posix() for folder in pathlib.Path(source).parents
-                if (ROOT / folder / "BUILD.bazel").exists())
+def earlier_mutants(report: str) -> list[token_mutants.Mutant]:
+    """Raises ValueError."""
+    try:
+        return list(sample.same_as(json.loads(pathlib.Path(report).read_text())["mutants"]))
+    except (OSError, ValueError, KeyError, TypeError) as error:
+        raise ValueError(f"{report}: not a report of `ci/hunt --random --json`: {error}") from None
 
 
 def patch_name(source: str, start: int | str, end: int | str) -> str:
@@ -80,176 +72,134 @@ def forget_survivors(sources: Sequence[str]) -> None:
             patch.unlink()
 
 
-def tests_of(source: str) -> list[str]:
-    """The labels of the C++ tests of a source file's module."""
-    patterns = [f"//{package_of(source)}:all"]
-    for folder, further in FURTHER_TESTS.items():
-        patterns += further if source.startswith(folder) else []
-    tests = f"kind('cc_test|_linked_test', {' + '.join(patterns)})"
-    labels = relink.bazel(
-        "query", rf"attr(size, 'small|medium', {tests}) except "
-        rf"attr(tags, '\bmanual\b', {tests}) except "
-        rf"attr(args, '\[.+\]', {tests})").split()
-    # The package's own tests are the likeliest to fail.
-    own = patterns[0].removesuffix("all")
-    return sorted(labels, key=lambda label: (not label.startswith(own), label))
+class Builds:
+    """The unmodified programs of the selected engines, and of the sources' tests."""
 
+    def __init__(self, options: argparse.Namespace, sources: Sequence[str], folder: pathlib.Path) -> None:
+        self.simulators = Build((FOR_CAMPAIGNS, SERVERS), "opt", folder)
+        program = Program(self.simulators.relinker.program(FOR_CAMPAIGNS))
+        self.rows = table.rows(program)
+        names = [table.ALL] if options.engines == MIXED else options.engines.split(",")
+        self.engines = table.expand(self.rows, [one for name in names for one in (
+            table.offered(self.rows, program) if name == table.ALL else [name])])
+        if afl := [name for name in self.engines if name.endswith("-afl")]:
+            raise table.Unknown(f"--random cannot build {', '.join(afl)}")
+        self.fuzzers: dict[str, Build] = {}
+        for config, wanted in targets.by_config(name for name in self.engines if self.rows[name].label).items():
+            self.fuzzers |= dict.fromkeys(wanted, Build(
+                (self.rows[name].label for name in wanted), config.removeprefix("--config="), folder))
+        packages = {unit_tests.package_of(source): source for source in sources}
+        self.test_labels = {package: unit_tests.tests_of(source) for package, source in packages.items()}
+        # Also without their stage: only they compile the files that no engine links.
+        self.tests = Build((label for each in self.test_labels.values() for label in each), "", folder)
 
-def passes(label: str, program: pathlib.Path, seconds: float) -> bool:
-    """Runs `program` as Bazel would run the test."""
-    package, _, name = label.removeprefix("//").partition(":")
-    runfiles = ROOT / "bazel-bin" / package / f"{name}.runfiles"
-    workspace = next(folder for folder in runfiles.iterdir()
-                     if (folder / package / name).exists())
-    with tempfile.TemporaryDirectory() as scratch:
-        # A shared test program selects its cases by the name that it is run as.
-        link = pathlib.Path(scratch, name)
-        link.symlink_to(program)
-        (link.parent / "tmp").mkdir()
-        done = ran.call("env", f"--chdir={workspace}", link, seconds=seconds,
-                        environment={"TEST_TMPDIR": f"{scratch}/tmp",
-                                     "TEST_SRCDIR": str(runfiles),
-                                     "GTEST_FAIL_FAST": "1",
-                                     "RC_PARAMS": "seed=1"})
-    return bool(done.code == 0)
+    def all(self) -> list[Build]:
+        return [self.tests, self.simulators, *self.fuzzers.values()]
 
+    def engines_with(self, source: str) -> list[str]:
+        def links(name: str) -> bool:
+            if name in self.fuzzers:
+                return self.fuzzers[name].has(self.rows[name].label, source)
+            return self.simulators.has(SERVERS if name == SERVER else FOR_CAMPAIGNS, source)
 
-class RandomHunt:
-    def __init__(self, options: argparse.Namespace, relinker: relink.Relinker,
-                 tests: dict[str, list[str]]) -> None:
-        """`tests` has the test labels of each package."""
-        self.options = options
-        self.relinker = relinker
-        self.tests = tests
-        self.hunt = Hunt(options, [], kept=KEPT / "random")
-        self.hunt.plain = Built(relinker.program(PROGRAM))
-        self.test_seconds: dict[str, float] = {}  # Without a mutant.
+        found = list(filter(links, self.engines))
+        # The brief trial stands for all strategies.
+        return found + [MIXED] * bool(set(found) & set(table.members(self.rows, table.STRATEGIES)))
 
-    def start_worker(self) -> Callable[[Mutant], Result | None]:
-        """Gives a forked copy a folder of its own. Returns `judge`."""
-        folder = pathlib.Path(tempfile.mkdtemp(dir=self.relinker.folder))
-        self.relinker = relink.Relinker(self.relinker.plan, folder)
-        engines.OUT = folder / "out"
-        return self.judge
-
-    def campaign(self, objects: dict[str, pathlib.Path]) -> str | None:
-        """Returns the invariant that the default campaign finds violated."""
-        if not all(self.relinker.is_linked(path, PROGRAM) for path in objects):
-            return None
-        budget = Budget(self.options.seconds,
-                        self.options.actions or DEFAULT_ACTIONS)
-        hunted = self.hunt.hunt_once(
-            Built(self.relinker.link(PROGRAM, objects)),
-            PlantedBug("random", pathlib.Path(), {}), scoreboard.CAMPAIGN, 1,
-            budget)
-        return hunted.result.invariant if hunted and hunted.result else None
-
-    def time_limit(self, label: str) -> float:
-        """Raises Failed if the test fails without a mutant."""
-        if label not in self.test_seconds:
-            began = time.monotonic()
-            if not passes(label, self.relinker.program(label), TEST_SECONDS):
-                raise Failed(f"{label} fails without a mutant")
-            self.test_seconds[label] = time.monotonic() - began
-        return 30 + 10 * self.test_seconds[label]
-
-    def failing_test(self, path: str, compiled: pathlib.Path) -> str | None:
-        programs: dict[pathlib.Path, pathlib.Path] = {}
-        for label in self.tests[package_of(path)]:
-            if not self.relinker.is_linked(path, label):
-                continue
-            original = self.relinker.program(label)
-            if original not in programs:
-                programs[original] = self.relinker.link(label, {path: compiled})
-            if not passes(label, programs[original], self.time_limit(label)):
-                return label
-        return None
-
-    def judge(self, mutant: Mutant) -> Result | None:
-        """Returns None if the mutant does not compile or changes no code."""
-        began = time.monotonic()
-        path = mutant.path
-        text = (ROOT / path).read_text()
-        original = self.relinker.original(path)
-        try:
-            compiled = self.relinker.compile(path, mutant.mutated(text), "mutant")
-        except Failed:
-            return None
-        if compiled.read_bytes() == original.read_bytes():
-            return None
-        line = mutant.line(text)
-        result = Result(path, line, mutant.change(text),
-                        text.splitlines()[line - 1].strip())
-        if invariant := self.campaign({path: compiled}):
-            result.outcome, result.detail = CAMPAIGN, invariant
-        elif test := self.failing_test(path, compiled):
-            result.outcome, result.detail = TEST, test
-        else:
-            name = patch_name(path, mutant.start, mutant.end)
-            self.hunt.kept.mkdir(parents=True, exist_ok=True)
-            (self.hunt.kept / name).write_text(mutant.patch(text))
-            result.detail = str(self.hunt.kept / name)
-        result.problems, self.hunt.wrong = self.hunt.wrong, []
-        result.seconds = round(time.monotonic() - began, 1)
-        return result
+    def switched(self, drawn: sample.Sample, with_tests: bool) -> stages.Programs:
+        texts = switches.rewritten(drawn.switches, ROOT)
+        paths = {name: mutant.path for name, mutant in drawn.mutants.items()}
+        engines_of = {name: self.engines_with(path) for name, path in paths.items()}
+        tests_of = {name: [label for label in self.test_labels[unit_tests.package_of(path)]
+                           if with_tests and self.tests.has(label, path)] for name, path in paths.items()}
+        reached = set().union(*engines_of.values())
+        fuzzers: dict[str, pathlib.Path] = {}
+        for build in set(self.fuzzers.values()):
+            names = [name for name in self.fuzzers if self.fuzzers[name] is build and name in reached]
+            linked = build.switched(texts, (self.rows[name].label for name in names))
+            fuzzers |= {name: linked[self.rows[name].label] for name in names}
+        labels = set().union(*tests_of.values())
+        return stages.Programs(
+            self.simulators.switched(texts, self.simulators.labels)[FOR_CAMPAIGNS], dict(sorted(fuzzers.items())),
+            unit_tests.TestSearch(self.tests.switched(texts, labels) if labels else {},
+                                  self.tests.relinker.plan.programs),
+            [name for name in self.engines if name not in self.fuzzers], engines_of, tests_of)
 
 
 def summary(results: Sequence[Result], skipped: int, seed: int) -> str:
     counts = collections.Counter(result.outcome for result in results)
+    engines = collections.Counter(result.engine for result in results if result.engine)
     lines = [f"{result.path}:{result.line}: {result.change}: {result.code}"
              for result in results if result.outcome == SURVIVED]
     return "\n".join([
         *(["Survivors:"] if lines else []), *lines,
+        *([f"First detected by: {', '.join(f'{name} {times}' for name, times in engines.most_common())}"]
+          if engines else []),
         (f"Seed {seed}: {len(results)} mutants, {counts[CAMPAIGN]} detected by "
-         f"the campaign, {counts[TEST]} only by unit tests, {counts[SURVIVED]} "
-         f"survived. {skipped} more did not compile or changed no code.")])
+         f"the engines, {counts[TEST]} only by unit tests, {counts[SURVIVED]} "
+         f"survived. {skipped} more did not compile or are outside functions.")])
 
 
-def score(options: argparse.Namespace, hunt: RandomHunt,
-          mutants: Sequence[Mutant]) -> int:
-    """Judges mutants until there are enough results. Returns the exit code."""
-    results: list[Result] = []
-    skipped = 0
+def keep_survivor(mutant: token_mutants.Mutant) -> str:
+    """Returns the path of its patch."""
+    path = KEPT / "random" / patch_name(mutant.path, mutant.start, mutant.end)
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(mutant.patch((ROOT / mutant.path).read_text()))
+    return str(path)
+
+
+def score(options: argparse.Namespace, drawn: sample.Sample, programs: stages.Programs,
+          folder: pathlib.Path) -> int:
+    """Returns the exit code. An unfinished run reports only the detected mutants."""
+    results = {name: Result(**sample.sites_of(mutant.path)[mutant]) for name, mutant in drawn.mutants.items()}
     problems: list[str] = []
+    staged, began, stage = stages.Stages(programs, drawn.switches), cpu_seconds(), ""
     try:
-        with contextlib.closing(workers.first_results(
-                hunt.start_worker, mutants, options.random,
-                jobs=len(os.sched_getaffinity(0)))) as judged:
-            for result in judged:
-                if result is None:
-                    skipped += 1
-                    continue
-                results.append(result)
-                problems += result.problems
-                print(f"[{len(results)}/{options.random}] {result.path}:"
-                      f"{result.line}: {result.change}: {result.outcome} "
-                      f"({result.detail}, {result.seconds} s)", flush=True)
-    except KeyboardInterrupt:
-        problems.append("interrupted")
-    except Failed as error:
-        problems.append(str(error))
-    if len(results) < options.random and not problems:
-        say(f"these files have only {len(results)} mutants")
-    print(summary(results, skipped, options.seed), *problems, sep="\n")
+        for task, done in staged.run(
+                lambda: stages.Worker(programs, folder, options.seconds, options.actions or 0)):
+            if stage != (stage := task.stage):
+                say(f"{stage} ...")
+            problems += done.problems
+            for name in task.names:
+                results[name].seconds = round(results[name].seconds + done.seconds / len(task.names), 2)
+                results[name].problems += done.problems
+            for name, (engine, detail) in done.detected.items():
+                result = results[name]
+                result.detail = detail
+                result.outcome, result.engine = (TEST, "") if stage == stages.TESTED else (CAMPAIGN, engine)
+                print(f"{result.path}:{result.line}: {result.change}: {result.engine or TEST} ({detail})",
+                      flush=True)
+        for name in staged.left:
+            results[name].detail = keep_survivor(drawn.mutants[name])
+    except (KeyboardInterrupt, Failed) as error:
+        problems.append(str(error) or "interrupted")
+        results = {name: result for name, result in results.items() if name not in staged.left}
+    searched = round(cpu_seconds() - began)
+    say(f"the searches took {searched} CPU s; {len(staged.alone)} mutants silenced a goal and ran alone")
+    print(summary(list(results.values()), drawn.skipped, options.seed), *problems, sep="\n")
     if options.json:
         pathlib.Path(options.json).write_text(json.dumps(
-            {"seed": options.seed, "skipped": skipped, "wrong": problems,
-             "mutants": [dataclasses.asdict(each) for each in results]},
-            indent=1))
+            {"seed": options.seed, "skipped": drawn.skipped, "wrong": problems, "cpu_seconds": searched,
+             "mutants": [dataclasses.asdict(each) for each in results.values()]}, indent=1))
     return 1 if problems else 0
 
 
-def run(options: argparse.Namespace, sources: Sequence[str]) -> int:
-    say("building the unmodified program and tests ...")
-    packages = {package_of(source): source for source in sources}
-    tests = {package: tests_of(source) for package, source in packages.items()}
-    labels = sorted({label for each in tests.values() for label in each})
-    plan = relink.build_and_plan([PROGRAM, *labels])
-    forget_survivors(sources)
-    with tempfile.TemporaryDirectory() as folder:
-        relinker = relink.Relinker(plan, pathlib.Path(folder))
-        built = [source for source in sources if source in relinker.units]
-        for source in sorted(set(sources) - set(built)):
-            say(f"{source}: left out: in neither the simulator nor a test")
-        return score(options, RandomHunt(options, relinker, tests),
-                     token_mutants.shuffled(ROOT, built, options.seed))
+def run(options: argparse.Namespace, candidates: Sequence[token_mutants.Mutant]) -> int:
+    """Raises Failed or table.Unknown."""
+    sources = sorted({mutant.path for mutant in candidates})
+    say("building the unmodified programs and tests ...")
+    with tempfile.TemporaryDirectory() as scratch:
+        folder = pathlib.Path(scratch)
+        builds = Builds(options, sources, folder)
+        relinkers = [build.relinker for build in builds.all()]
+        built = {source for source in sources if any(source in one.units for one in relinkers)}
+        for source in sorted(set(sources) - built):
+            say(f"{source}: left out: in neither an engine nor a test")
+        say("building the mutants ...")
+        drawn = sample.Sample((mutant for mutant in candidates if mutant.path in built),
+                              options.random, relinkers)
+        if len(drawn.mutants) < options.random:
+            say(f"there are only {len(drawn.mutants)} mutants")
+        programs = builds.switched(drawn, with_tests=not options.no_tests)
+        forget_survivors(sources)
+        return score(options, drawn, programs, folder)

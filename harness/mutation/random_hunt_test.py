@@ -15,11 +15,15 @@ import tempfile
 import unittest
 from unittest import mock
 
-from harness.mutation import mutant_tests, random_hunt, relink, token_mutants
+from harness.mutation import mutant_tests, random_hunt, relink, switches
+from harness.mutation.mutant_programs import LABEL
 from harness.mutation.planted_bugs import PlantedBug
+from harness.mutation.sampling import sample, stages, unit_tests
+from harness.mutation.sampling.sifting import Failure, Sifted, sift
 from harness.mutation.shared_build import SharedBuild
-from harness.mutation.token_mutants import Mutant
+from harness.support import token_mutants
 from harness.support.paths import ROOT
+from harness.support.token_mutants import Mutant
 from harness.support.toolchain import tool
 
 
@@ -54,15 +58,23 @@ class TokenMutants(unittest.TestCase):
         self.assertNotEqual(first, token_mutants.shuffled(ROOT, paths, 2))
         self.assertFalse([path for path in paths if path.endswith("_test.cc")])
 
+    def test_test_support_is_not_mutated(self):
+        paths = random_hunt.sources_below(["raft"])
+        self.assertEqual([path for path in paths if "test" in path or "behaviour" in path], [])
+        self.assertNotIn("raft/wire/model.cc", paths)
+        self.assertIn("raft/durable/forgetful/forgetful_disk.cc", paths)
+
     def test_a_file_in_a_subfolder_meets_the_tests_of_its_package(self):
         with mock.patch.object(relink, "bazel", return_value="") as bazel:
-            random_hunt.tests_of("raft/cluster/node/loop/loop.cc")
+            unit_tests.tests_of("raft/cluster/node/loop/loop.cc")
         self.assertIn("//raft/cluster/node:all ", bazel.call_args.args[1])
 
     def test_bad_usage_is_refused(self):
         for words, error in [(["--random", "3", "docs"], "no source file"),
                              (["--random", "0"], "must be a number"),
                              (["--seed", "1"], "needs --random"),
+                             (["--no-tests"], "needs --random"),
+                             (["--random", "3", "--same-as", __file__], "not a report"),
                              (["--random", "3", "--store"], "works only with")]:
             done = subprocess.run([ROOT / "ci/hunt", *words], text=True,
                                   capture_output=True, check=False)
@@ -70,23 +82,63 @@ class TokenMutants(unittest.TestCase):
             self.assertIn(error, done.stderr)
 
 
+class Sifting(unittest.TestCase):
+    def sift(self, fails, replays=True):
+        """`fails` takes a set of mutants."""
+        def search(names, _):
+            self.searches += 1
+            return fails(set(names)) and Failure(
+                "engine", "why", lambda some: replays and fails(set(some)))
+
+        sifted, self.searches = Sifted(), 0
+        sift(list("abcdefgh"), search, 60, sifted)
+        return sifted
+
+    def test_each_failure_is_blamed_on_one_mutant_and_the_others_search_on(self):
+        self.assertEqual(set(self.sift(lambda on: bool(on & {"c", "h"})).detected), {"c", "h"})
+        self.assertEqual(self.searches, 3)
+
+    def test_a_failure_that_does_not_replay_is_searched_for_in_halves(self):
+        self.assertEqual(set(self.sift(lambda on: "f" in on, replays=False).detected), {"f"})
+
+    def test_a_failure_that_needs_two_mutants_detects_neither(self):
+        for pair in "ab", "ah", "fg":
+            sifted = self.sift(lambda on, pair=pair: set(pair) <= on or "d" in on)
+            self.assertEqual(set(sifted.detected), {"d"})
+
+    def test_a_failure_without_mutants_detects_none(self):
+        sifted = self.sift(lambda _: True)
+        self.assertEqual((sifted.detected, len(sifted.problems)), ({}, 1))
+
+
 LIBRARY = """\
 int Limit(int n) { return n > 9 ? 9 : n; }
 bool Simulated(int n) { return n == 1; }
 bool Tested(int n) { return n != 2; }
+bool Reaches(int n) { return n >= 0; }
+bool Late(int seed) { return seed < 0; }
+constexpr int Constant() { return 1 + 1; }
+static_assert(Constant() > 0);
+const bool kOutside = true;
 """
 # It prints a violation as `raftproof run` does.
 SIMULATOR = r"""
 #include <stdio.h>
 #include <string.h>
 bool Simulated(int);
+bool Reaches(int);
+bool Late(int);
 int Other();
 int main(int count, char** words) {
-  const bool fails = !Simulated(Other());
+  // Only a long search meets the second bug, and only after reaching its goal.
+  bool is_long = count > 1 && strcmp(words[1], "replay") == 0;
+  for (int i = 1; i + 1 < count; ++i) is_long |= strcmp(words[i], "--actions") == 0;
+  const bool fails = !Simulated(Other()) || (count > 1 && !Simulated(1)) ||
+                     (is_long && Reaches(0) && Late(0));
   // One object serves as the output of every subcommand.
-  printf("%s", R"({"strategies":[{"name":"random"}],"violation":null,"runs":1,)"
-               R"("actions":1,"committed":0,"undecided_histories":0,)"
-               R"("milestones":{},"could_reach":{},"violations":[)");
+  printf("%s", R"({"strategies":[{"name":"random"}],"violation":null,"runs":50,)"
+               R"("actions":1,"committed":0,"undecided_histories":0,"could_reach":{},)");
+  printf(R"("milestones":{"goal":%d},"violations":[)", 99 * Reaches(0));
   for (int i = 1; fails && i + 1 < count; ++i) {
     if (strcmp(words[i], "--out") != 0) continue;
     char path[4096];
@@ -97,7 +149,7 @@ int main(int count, char** words) {
                  R"("trace":"found.textproto"})");
   }
   puts(R"(],"discovery":{"runs":0,"seeds":{},"settings":[]}})");
-  return fails && strcmp(words[1], "run") == 0;
+  return fails && words[1][0] == 'r';
 }
 """
 FILES = {
@@ -134,9 +186,12 @@ class SmallProject(unittest.TestCase):
                             ("mutant_programs.FOLDER", self.root / "mutants' cache"),
                             ("mutant_tests.ROOT", self.root),
                             ("random_hunt.ROOT", self.root),
+                            ("sampling.sample.ROOT", self.root),
+                            ("sampling.unit_tests.ROOT", self.root),
                             ("random_hunt.KEPT", self.root / "kept"),
                             ("engines.OUT", self.root / "out")]:
             self.enterContext(mock.patch(f"harness.mutation.{name}", value))
+        sample.sites_of.cache_clear()
         self.relinker = relink.Relinker(relink.Plan(self.root, compiles, links),
                                         self.root / "work")
 
@@ -149,7 +204,7 @@ class SmallProject(unittest.TestCase):
         at = LIBRARY.index("==")
         patch = self.root / "bug.patch"
         patch.write_text(Mutant("lib/a.cc", at, at + 2, "!=").patch(LIBRARY))
-        built = self.relinker.build(random_hunt.PROGRAM,
+        built = self.relinker.build(LABEL,
                                     PlantedBug("bug", patch, {}))
         self.assertEqual(built.complaint, "")
         # Other() returns 0 and the mutant accepts that, unless the original
@@ -161,9 +216,9 @@ class SmallProject(unittest.TestCase):
     def test_a_patch_outside_the_program_leaves_it_unchanged(self):
         patch = self.root / "bug.patch"
         patch.write_text(Mutant("lib/other.cc", 0, 3, "long").patch(LIBRARY))
-        built = self.relinker.build(random_hunt.PROGRAM,
+        built = self.relinker.build(LABEL,
                                     PlantedBug("bug", patch, {}))
-        self.assertEqual(built.program, self.relinker.program(random_hunt.PROGRAM))
+        self.assertEqual(built.program, self.relinker.program(LABEL))
 
     def test_a_shared_build_runs_each_mutant_alone(self):
         def bug(name, old, new, file="lib/a.cc"):
@@ -176,11 +231,11 @@ class SmallProject(unittest.TestCase):
         with mock.patch.object(relink, "build_and_plan", return_value=self.relinker.plan):
             shared = SharedBuild(bugs, "opt", self.root / "work")
         fails, passes, broken, elsewhere = (
-            shared.build(random_hunt.PROGRAM, one) for one in bugs)
+            shared.build(LABEL, one) for one in bugs)
         self.assertEqual([subprocess.call([one.program, "run"], stdout=subprocess.DEVNULL)
                           for one in (fails, passes, elsewhere)], [1, 0, 0])
         self.assertEqual(broken.complaint, "broken.patch does not compile")
-        self.assertEqual(elsewhere.program, shared.program(random_hunt.PROGRAM))
+        self.assertEqual(elsewhere.program, shared.program(LABEL))
         self.assertEqual(len(list(self.root.glob("mutants*/opt/raftproof/*/*"))), 1)
 
     def test_a_named_test_must_fail_on_its_own_mutant_with_its_text(self):
@@ -199,45 +254,60 @@ class SmallProject(unittest.TestCase):
                      "1 passed, 2 failed"):
             self.assertIn(part, printed.getvalue())
 
-    def test_each_mutant_gets_its_outcome(self):
-        def change(old, new):
-            at = LIBRARY.index(old)
-            return Mutant("lib/a.cc", at, at + len(old), new)
+    def at(self, line, old):
+        return next(mutant for mutant in token_mutants.mutants_of("lib/a.cc", LIBRARY)
+                    if mutant.line(LIBRARY) == line and LIBRARY[mutant.start:mutant.end] == old)
 
-        report = self.root / "report.json"
-        options = argparse.Namespace(random=3, seed=5, seconds=60, actions=1,
-                                     json=report)
-        hunt = random_hunt.RandomHunt(options, self.relinker, {"lib": [TEST]})
-        printed = io.StringIO()
-        with contextlib.redirect_stdout(printed):
-            code = random_hunt.score(options, hunt, [
-                change("?", "!"), change("n > 9", "9 < n"), change("== 1", "== 3"),
-                change("!=", "=="), change("> 9", "> 20"), change("== 1", "== 4")])
-        result = json.loads(report.read_text())
-        self.assertEqual((code, result["skipped"]), (0, 2))
+    def score(self, count, *mutants, always=()):
+        """Returns the exit code, the report and the output."""
+        drawn = sample.Sample(mutants, count, [self.relinker])
+        texts = switches.rewritten(drawn.switches, self.root)
+        for old, new in always:
+            texts["lib/a.cc"] = texts["lib/a.cc"].replace(old, new)
+        changes = self.relinker.recompile(texts)
+        programs = stages.Programs(
+            self.relinker.link_with(LABEL, changes), {}, unit_tests.TestSearch(
+                {TEST: self.relinker.link_with(TEST, changes)}, self.root / "bazel-bin"),
+            ["random"], dict.fromkeys(drawn.mutants, ["random", "mixed"]),
+            dict.fromkeys(drawn.mutants, [TEST]))
+        options = argparse.Namespace(seed=5, seconds=60, actions=1, json=self.root / "report.json")
+        with contextlib.redirect_stdout(io.StringIO()) as printed:
+            code = random_hunt.score(options, drawn, programs, self.root / "work")
+        return code, json.loads(options.json.read_text()), printed.getvalue()
+
+    def test_each_mutant_gets_its_outcome(self):
+        broken = Mutant("lib/a.cc", LIBRARY.index("?"), LIBRARY.index("?") + 1, "!")
+        code, report, printed = self.score(
+            5, broken, self.at(6, " + 1"), self.at(8, "true"), self.at(2, "=="), self.at(3, "!="),
+            self.at(1, ">"), self.at(4, ">="), self.at(5, "<"), self.at(2, "=="))
+        self.assertEqual((code, report["skipped"]), (0, 3))
+        # In a group with the mutant of line 4, that of line 5 would survive.
         self.assertEqual(
-            [(each["line"], each["outcome"]) for each in result["mutants"]],
-            [(2, "campaign"), (3, "test"), (1, "survived")])
-        self.assertIn("Survivors:\nlib/a.cc:1: > 9 -> > 20: int Limit",
-                      printed.getvalue())
-        patch = pathlib.Path(result["mutants"][2]["detail"])
+            [(each["line"], each["outcome"], each["engine"]) for each in report["mutants"]],
+            [(2, "campaign", "mixed"), (3, "test", ""), (1, "survived", ""), (4, "survived", ""),
+             (5, "campaign", "random")])
+        self.assertIn("Survivors:\nlib/a.cc:1: > -> >=: int Limit", printed)
+        patch = pathlib.Path(report["mutants"][2]["detail"])
         random_hunt.forget_survivors(["lib/b.cc"])
-        self.assertIn("+int Limit(int n) { return n > 20", patch.read_text())
+        self.assertIn("+int Limit(int n) { return n >= 9", patch.read_text())
         random_hunt.forget_survivors(["lib/a.cc"])
         self.assertFalse(patch.exists())
 
+    def test_an_earlier_report_selects_the_same_mutants_in_a_changed_file(self):
+        self.score(3, self.at(5, "<"), self.at(3, "!="), self.at(1, ">"))
+        text = "// A new line.\n" + LIBRARY.replace("n != 2", "n != 3")
+        (self.root / "lib/a.cc").write_text(text)
+        sample.sites_of.cache_clear()
+        self.assertEqual([(mutant.line(text), mutant.change(text)) for mutant in
+                          random_hunt.earlier_mutants(self.root / "report.json")],
+                         [(6, "< -> <="), (2, "> -> >=")])
+
     def test_a_failure_without_the_mutant_fails_the_command(self):
-        at = LIBRARY.index("==")
-        options = argparse.Namespace(random=1, seed=5, seconds=60, actions=1,
-                                     json=None)
-        hunt = random_hunt.RandomHunt(options, self.relinker, {"lib": [TEST]})
-        printed = io.StringIO()
-        with (contextlib.redirect_stdout(printed),
-              mock.patch("harness.mutation.hunting.replay")):
-            code = random_hunt.score(
-                options, hunt, [Mutant("lib/a.cc", at, at + 4, "== 3")])
-        self.assertEqual(code, 1)
-        self.assertIn("also violated without the mutant", printed.getvalue())
+        for change in ("n == 1", "n == 3"), ("seed < 0", "true"):
+            code, report, printed = self.score(1, self.at(1, ">"), always=[change])
+            self.assertEqual(code, 1)
+            self.assertIn("also violated without the mutant", printed)
+            self.assertNotIn("campaign", [each["outcome"] for each in report["mutants"]])
 
 
 if __name__ == "__main__":

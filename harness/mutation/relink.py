@@ -46,6 +46,8 @@ class Plan:
     root: pathlib.Path
     compiles: list[Command]
     links: list[Command]
+    # Bazel points this link at the configuration that it has built last.
+    programs: pathlib.Path = dataclasses.field(default_factory=lambda: (ROOT / "bazel-bin").resolve())
 
 
 def bazel(*words: str) -> str:
@@ -109,7 +111,7 @@ class Relinker:
     def program(self, label: str) -> pathlib.Path:
         """The unmodified program. A test's may be shared with other tests."""
         package, _, name = label.removeprefix("//").partition(":")
-        return (ROOT / "bazel-bin" / package / name).resolve()
+        return (self.plan.programs / package / name).resolve()
 
     def link_command(self, label: str) -> Command:
         program = self.program(label)
@@ -187,7 +189,8 @@ class Relinker:
         """Links a program with `texts` in place of their files, headers too."""
         return self.link_with(label, self.recompile(texts, below))
 
-    def recompile(self, texts: dict[str, str], below: str = "") -> dict[str, list[str]]:
+    def recompile(self, texts: dict[str, str], below: str = "",
+                  options: Sequence[str] = ()) -> dict[str, list[str]]:
         """Returns the changes for link_with.
 
         It compiles each unit again that has such a file, or that includes one
@@ -203,7 +206,7 @@ class Relinker:
 
         def compile_unit(output: str) -> list[str]:
             source = units[output].value_of("-c")
-            self.compile_to(units[output], tree / output, "-iquote", str(tree),
+            self.compile_to(units[output], tree / output, *options, "-iquote", str(tree),
                             str(tree / source) if source in texts else source)
             return [str(tree / output)]
 

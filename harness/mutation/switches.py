@@ -7,11 +7,13 @@ includes cannot be switched.
 """
 
 import dataclasses
+import math
 import pathlib
 import re
 from collections.abc import Iterable
 
 from harness.mutation.planted_bugs import PlantedBug
+from harness.support.token_mutants import Mutant
 
 VARIABLE = "RAFTPROOF_MUTANTS"
 TOKEN = re.compile(r"""//[^\n]*|/\*.*?\*/|R"(\w*)\(.*?\)\1"|"(?:\\.|[^"\\])*"|"""
@@ -84,6 +86,17 @@ def switch_of(bug: PlantedBug, root: pathlib.Path) -> Switch | None:
     return switch
 
 
+def switch_of_token(mutant: Mutant, parts: list[str]) -> Switch | None:
+    """`parts` are those of its file. None outside the bodies of functions."""
+    begin = 0
+    for at, part in enumerate(parts):
+        if at % 2 and begin < mutant.start and mutant.end < begin + len(part):
+            body = part[:mutant.start - begin] + mutant.new + part[mutant.end - begin:]
+            return Switch({(mutant.path, at): body}, {mutant.path: []})
+        begin += len(part)
+    return None
+
+
 def branch(name: str, body: str) -> str:
     return f"if (::mutant_{name}) [[unlikely]] {body}"
 
@@ -121,13 +134,13 @@ def has_error(name: str, switch: Switch, texts: dict[str, str], output: str) -> 
     return False
 
 
-def groups(switches: dict[str, Switch]) -> list[list[str]]:
+def groups(switches: dict[str, Switch], size_max: float = math.inf) -> list[list[str]]:
     """Divides the mutants so that no two of a group change the same function."""
     found: list[list[str]] = []
     for name, switch in switches.items():
         for group in found:
-            if not any(switch.bodies.keys() & switches[other].bodies.keys()
-                       for other in group):
+            if len(group) < size_max and not any(
+                    switch.bodies.keys() & switches[other].bodies.keys() for other in group):
                 group.append(name)
                 break
         else:

@@ -1,6 +1,7 @@
 """The mode `coverage`: what each engine reaches of the library's code."""
 
 import argparse
+import dataclasses
 import pathlib
 import sys
 import tempfile
@@ -11,6 +12,8 @@ from harness.campaign.commands.options import add_store, names
 from harness.campaign.engines import table
 from harness.campaign.engines.engine import Budget
 from harness.campaign.engines.fuzzers import CorpusReplay
+from harness.campaign.engines.models import EXPLORE, Explorer
+from harness.campaign.engines.strategies import SERVER
 from harness.campaign.slices import Slice
 from harness.campaign.store import Refused, Store
 from harness.campaign.subject import claim
@@ -20,8 +23,9 @@ from harness.support.ran import ended
 CONFIG = "--config=cover"
 SECONDS = 10
 DESCRIPTION = """Measures which functions, lines and branches of the library
-each engine covers. Builds instrumented programs, runs each strategy and the
-threaded node for a short time, and replays the corpus of each fuzz target. `pr`
+and of kv_server each engine covers, and the share of the mutation sites on those
+lines. Builds instrumented programs, runs each engine of the simulator for a
+short time, and replays the corpus of each fuzz target. `pr`
 uses the result to choose engines, and `report` lists the uncovered code."""
 EXIT_CODES = """Exit codes: 0 success, 2 bad usage or a failed build, 3 an engine
 failed or wrote no coverage data."""
@@ -43,17 +47,19 @@ def profile(folder, engine, binary, seconds):
 
 def engines_of(store, chosen):
     """Builds the programs. Returns each engine with its program."""
+    chosen = [] if table.ALL in chosen else chosen
     fuzzers = table.fuzz_rows()
     labels = {name: fuzzers[name].label
               for name in table.members(fuzzers, table.FUZZ)
               if not chosen or {name, *fuzzers[name].groups} & set(chosen)}
-    raftproof, *binaries = build.built(CONFIG, build.RAFTPROOF,
-                                       *labels.values())
+    raftproof, servers, *binaries = build.built(
+        CONFIG, build.RAFTPROOF, build.SERVER_SIMULATION, *labels.values())
     context = table.Context(program.Program(raftproof), store)
-    rows = table.simulator_rows(context.program)
-    return [*((rows[name].make(context), raftproof)
-              for name in table.distinct(rows)
-              if not chosen or {name, *rows[name].groups} & set(chosen)),
+    rows = table.rows(context.program)
+    rows[EXPLORE] = dataclasses.replace(rows[EXPLORE], factory=lambda *_: Explorer(None, context.program))
+    return [*((rows[name].make(context), servers if name == SERVER else raftproof)
+              for name in table.distinct(rows) if not rows[name].label
+              and (not chosen or {name, *rows[name].groups} & set(chosen))),
             *((CorpusReplay(name, binary, store, None), binary)
               for name, binary in zip(labels, binaries))]
 
@@ -65,7 +71,7 @@ def main(words, _):
     add_store(parser)
     parser.add_argument("--for", dest="seconds", type=units.seconds,
                         default=SECONDS, metavar="TIME",
-                        help="how long each strategy and the node run "
+                        help="how long each engine of the simulator runs "
                         "(default: 10s)")
     parser.add_argument("--engines", type=names, default=[], metavar="A,B",
                         help="measure only these engines")
@@ -76,8 +82,7 @@ def main(words, _):
         claim(store, None)
         runs = engines_of(store, options.engines)
         if not runs:
-            raise Refused("--engines names no strategy or fuzz target, and not "
-                          "the node")
+            raise Refused("--engines names no engine")
     except (Refused, OSError) as refused:
         print(f"{called.CAMPAIGN} coverage: {refused}", file=sys.stderr)
         return 2
@@ -97,4 +102,7 @@ def main(words, _):
     never = sum(not row["by"] for row in record["functions"].values())
     print(f"{covered} of {lines} lines covered ({covered / lines:.1%}); "
           f"{never} of {len(record['functions'])} functions were never called")
+    print("Mutation sites on executed lines:")
+    for folder, (executed, sites) in record["sites"].items():
+        print(f"  {folder:<24} {executed:>5} of {sites:>5} {executed / sites:>7.1%}")
     return 0

@@ -39,10 +39,10 @@ DIFF = """diff --git a/raft/a.cc b/raft/a.cc
 DEATH = "wire_fuzz: heap-use-after-free < raft::wire::Decode"
 
 
-def counted(folder):
+def counted(folder, source=SOURCE):
     """The record of a program that LLVM's tools have counted."""
     (folder / "raft").mkdir()
-    (folder / "raft/a.cc").write_text(SOURCE)
+    (folder / "raft/a.cc").write_text(source)
     subprocess.run((tool("clang++"), "-fprofile-instr-generate",
                     "-fcoverage-mapping", "raft/a.cc", "-o", "a"), cwd=folder,
                    check=True)
@@ -64,6 +64,31 @@ def test_lines_functions_and_branches_are_counted(folder):
         {"calm"}, ["Used(int)"])
     assert coverage.reached_by(record, [("raft/a.cc", 5, 5)]) == (
         set(), ["Never()"])
+
+
+def test_a_line_is_covered_if_its_condition_ran(folder):
+    record = counted(folder, """int main(int count, char**) {
+  if (count > 1) return 1;
+  if (count == 1) return 0;
+  count = 2;
+  return count;
+}
+""")
+    assert record["files"] == {"raft/a.cc": [4, 6]}, record
+
+
+def test_mutation_sites_count_by_folder_with_the_server_and_without_test_support(_):
+    path = "raft/example/kv_server/service/service.cc"
+    assert coverage.path_of(f"/b/{path}") == path
+    assert not coverage.path_of("raft/cluster/http/peer/test_node.cc")
+    text = (coverage.ROOT / path).read_text()
+    lines = [mutant.line(text) for mutant in coverage.token_mutants.mutants_of(path, text)]
+    found = coverage.Coverage()
+    unlinked = found.sites()
+    found.lines[path] = {lines[0]}, set(lines) - {max(lines)}
+    assert {"raft", "raft/durable", "raft/cluster/node", "raft/cluster/http"} <= unlinked.keys()
+    assert found.sites() == unlinked | {"raft/example/kv_server": [
+        lines.count(lines[0]), unlinked["raft/example/kv_server"][1] - lines.count(max(lines))]}
 
 
 def test_the_coverage_of_an_engine_that_failed_is_refused(folder):
