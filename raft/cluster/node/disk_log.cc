@@ -76,7 +76,10 @@ Result<std::unique_ptr<DiskLog>> DiskLog::Open(durable::DiskOptions options,
   durable::DiskHalves halves = std::move(disk->storage).Split(*files.view);
   if (reserve->Refill()) {
     const Result<void> dropped = halves.writer.DropOlderSnapshots();
-    if (!dropped) return std::unexpected(dropped.error());
+    if (!dropped) {
+      halves.writer.Abandon();
+      return std::unexpected(dropped.error());
+    }
   }
   std::unique_ptr<DiskLog> log(new DiskLog(
       std::move(files), options.snapshot_directory, std::move(halves),
@@ -145,6 +148,8 @@ DiskLog::~DiskLog() {
   append_.Close();
   reader_.Join();
   append_.Join();
+  // Without a Stop, as after a refused start, the files are still open.
+  if (!closed_) appender_.Abandon();
 }
 
 void DiskLog::Start(Worker& loop, Written written) {

@@ -29,6 +29,7 @@ namespace {
 struct DiskState {
   std::atomic<bool> fails = false;
   std::atomic<int> space_checks = 0;
+  std::atomic<int> open_files = 0;
   std::string unsyncable;  // A directory.
 };
 
@@ -39,6 +40,16 @@ class FailingFiles : public durable::PosixFileSystem {
   Result<durable::PathKind> Kind(std::string_view path) override {
     if (disk_.fails) return Fail(ErrorCode::kIo, "I/O error");
     return PosixFileSystem::Kind(path);
+  }
+  Result<durable::FileHandle> Open(std::string_view path,
+                                   durable::OpenMode mode) override {
+    Result<durable::FileHandle> file = PosixFileSystem::Open(path, mode);
+    if (file) ++disk_.open_files;
+    return file;
+  }
+  void Close(durable::FileHandle file) override {
+    --disk_.open_files;
+    PosixFileSystem::Close(file);
   }
   Result<void> Rename(std::string_view from, std::string_view to) override {
     if (disk_.fails) return Fail(ErrorCode::kIo, "I/O error");
@@ -163,6 +174,28 @@ TEST(DiskErrors, AStoredIdentityIsSyncedBeforeItIsUsed) {
   EXPECT_FALSE(open());
   disk.unsyncable.clear();
   EXPECT_TRUE(open());
+}
+
+// The destructor of a FileSystem need not close its files.
+TEST(DiskErrors, ALogThatIsNeverStoppedOrFailsToOpenClosesItsFiles) {
+  const durable::DiskOptions options = OptionsFor("closed");
+  DiskState disk;
+  const auto opens = [&] {
+    return DiskLog::Open(options,
+                         [&] { return std::make_unique<FailingFiles>(disk); })
+        .has_value();
+  };
+  ASSERT_TRUE(opens());
+  EXPECT_EQ(disk.open_files, 0);
+  FailingFiles files(disk);
+  ASSERT_TRUE(durable::ReplaceFile(
+      files, IdentityPath(options.snapshot_directory), "identity"));
+  for (const std::string& directory :
+       {options.log_directory, options.snapshot_directory}) {
+    disk.unsyncable = directory;
+    EXPECT_FALSE(opens()) << directory;
+    EXPECT_EQ(disk.open_files, 0) << directory;
+  }
 }
 
 TEST(DiskErrors, AnExceptionInTheAppendThreadIsReported) {
