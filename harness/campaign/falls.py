@@ -15,6 +15,8 @@
                  replays by build
 """
 
+import math
+
 from harness.campaign import records
 
 NEW, KNOWN, FIXED = "new", "known", "fixed"
@@ -124,6 +126,16 @@ def passed(record, build, time):
                     time, False)
 
 
+def time_of_pass(record, key):
+    """A shard that starts late replays the old traces, and does not know what an
+    earlier one has found in the same code. Its pass counts as before that find."""
+    row, (program, _, known) = record["replays"][key], key.partition("@")
+    unknown = [one["first"] for one in record["sightings"].values()
+               if known and one["first"] > float(known) and (
+                   one["sample"][3] == program or row["commit"] and one["sample"][4] == row["commit"])]
+    return min([row["silent"], *(math.nextafter(time, 0) for time in unknown)])
+
+
 def moments(record):
     """All that is known of when it fell and when not, in order of time: pairs
     of a time and a build's sum."""
@@ -133,7 +145,7 @@ def moments(record):
              for row in record["sightings"].values()]
     fell += [(row["fell"], build)
              for build, row in record["replays"].items() if row["fell"]]
-    silent = [(row["silent"], build)
+    silent = [(time_of_pass(record, build), build)
               for build, row in record["replays"].items() if row["silent"]]
     return sorted(fell), sorted(silent)
 

@@ -160,6 +160,17 @@ def test_a_violation_that_passed_and_fails_again_is_a_regression_with_any_hash()
                 assert falls.state(fall) == "returned" and falls.is_red(fall, ["next"])
 
 
+def test_a_late_shards_replay_of_old_traces_hides_no_find_of_another():
+    fixed = falls.passed(fell("first", 10, OLD), MENDED, 20)
+    found = falls.join(fixed, fell("early shard", 30, AGAIN))
+    for build in AGAIN, dict(AGAIN, sum="of another machine"):
+        merged = falls.join(found, falls.passed(fixed, build, 40))
+        assert falls.state(merged) == "returned"
+        assert falls.state(falls.passed(merged, build, 50)) == "fixed"
+    # A find in the old code may also be merged after the fix.
+    assert falls.state(falls.join(fixed, fell("elsewhere", 15, OLD))) == "fixed"
+
+
 def test_a_find_that_never_replayed_is_not_fixed_by_another_silent_replay():
     fall = falls.replayed(fell("first", 10, OLD), OLD, 10, fell=False)
     assert falls.state(falls.passed(fall, OLD, 20)) == "flaky"
