@@ -12,7 +12,7 @@ import time
 from harness.campaign import records
 from harness.campaign.engines import table
 from harness.campaign.engines.engine import Budget
-from harness.campaign.engines.fuzzers import INTERRUPTED
+from harness.campaign.engines.fuzzers import INTERRUPTED, cause_in
 from harness.campaign.engines.libfuzzer_log import Figures, figures_of
 from harness.campaign.progress import tell
 from harness.campaign.seeds import fresh_start
@@ -25,7 +25,6 @@ from harness.support.formatting import duration
 
 LOOK_SECONDS = 0.05
 PROGRESS_SECONDS_MIN, PROGRESS_SECONDS_MAX = 10, 300
-REPORT_LINES = 120
 
 
 class Verdict(enum.Enum):
@@ -37,11 +36,6 @@ class Verdict(enum.Enum):
 def in_words(figures: Figures) -> str:
     return (f"{count(figures.runs, 'new run')} after {count(figures.replays, 'replay')}; "
             f"edges: {figures.edges_before:,} before, {figures.edges:,} after")
-
-
-def last_lines(report: str) -> str:
-    lines = [line for line in report.splitlines() if not line.startswith(("stat::", "#"))]
-    return "\n".join(lines[-REPORT_LINES:])
 
 
 class Session:
@@ -80,7 +74,7 @@ class Session:
         for path in records.files_in(self.store.path / UNSORTED / name):
             if (ran := engine.replay(path)).code:
                 self.verdicts[label] = Verdict.FAILED
-                tell(sys.stdout, f"failed: {label} still crashes: {last_lines(ran.errors)}\n"
+                tell(sys.stdout, f"failed: {label} still crashes: {cause_in(ran.errors)}\n"
                      f"the input is {path}")
                 return
         self.running[label] = Slice(engine, Budget(self.seconds, [seed, seed + 1]),
@@ -129,4 +123,4 @@ class Session:
             if path.name.startswith("sanitizer-"):
                 notes.append("minimize it: bazel run --config=fuzz-cluster //harness:raftproof "
                              f"-- minimize {shlex.quote(str(trace))}")
-        return "\n".join([last_lines(report), *notes])
+        return "\n".join([cause_in(report), *notes])

@@ -49,8 +49,9 @@ CHECK = re.compile(r"^(?:  what\(\): +|\w+_fuzz: )(.+)", re.M)
 REPORT = re.compile(r"^.*(?:ERROR: (?:libFuzzer|\w+Sanitizer)|: runtime error: )", re.M)
 SUMMARY = re.compile(r"^SUMMARY: .*", re.M)
 CHATTER = re.compile(r"^(?:INFO: |Running: |Executed |Dictionary: |so far |searched \d|replayed \d|=+$).*\n", re.M)
+OUTER_FRAME = re.compile(r"^ +#\d{2,} .*\n", re.M)
 OWN_WORDS_MAX, FRAME_MAX = 2000, 300  # Characters.
-REPORT_LINES_MAX = 40
+REPORT_LINES_MAX = 50
 NUMBER = re.compile(r"0x[0-9a-f]+|\d+")
 OURS = re.compile(r"(?:^|/)((?:raft|harness|invariants)/\S+)$")
 
@@ -91,14 +92,14 @@ def signature_of(target, errors):
 
 def cause_in(errors: str) -> str:
     """The part of a failed target's output that explains the failure: its own last
-    words, and the start and the summary of the report that follows them."""
+    words, and the report that follows them with 10 frames of each stack."""
     report = REPORT.search(errors)
     at = report.start() if report else len(errors)
     own = CHATTER.sub("", fuzz_coverage.PROGRESS.split(errors[:at])[-1])
     said = [*CHECK.finditer(own)]
     own = own[said[-1].start():][:OWN_WORDS_MAX] if said else own[-OWN_WORDS_MAX:]
     summary = SUMMARY.search(errors, at)
-    stacks = errors[at:summary.start() if summary else None].split("\n")[:REPORT_LINES_MAX]
+    stacks = OUTER_FRAME.sub("", errors[at:summary.start() if summary else None]).split("\n")[:REPORT_LINES_MAX]
     lines = [own.strip("\n"), *(abridged(line, FRAME_MAX) for line in stacks),
              summary[0] if summary else ""]
     return "\n".join(filter(None, lines))

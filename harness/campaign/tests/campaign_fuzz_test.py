@@ -320,6 +320,7 @@ def test_a_long_report_keeps_its_cause():
         kept = fuzzers.cause_in(f"{search}{cause}\n{frames('Top')}freed here:\n{frames('Old')}{summary}\n{end}")
         assert cause[:40] in kept[:60] and "raft::Top0" in kept and kept.endswith(summary), kept
         assert fuzzers.frames_of(kept) == ["raft::Top0", "raft::Top1", "raft::Top2"]
+        assert "raft::Old0" in kept
         assert len(kept) < 15_000 and kept.count("\n") < 45
 
 
