@@ -21,6 +21,8 @@ from harness.campaign.store import Store
 from harness.support.case_filter import STATISTICS
 
 SEEDS = range(3000 if STATISTICS else 300)
+# On a disk that other tests sync, its many small files take minutes.
+MEMORY = "/dev/shm" if os.access("/dev/shm", os.W_OK) else None
 AGES = ("seed", "count", "ci_run", "code", "edited code")
 # Each of these is a documented cause of exit code 3.
 CAUSES = ("engine died", "goal missed", "no action", "slice inconclusive")
@@ -171,7 +173,7 @@ class PlanPropertyTest(unittest.TestCase):
         plan = any_plan(draw)
         fails, is_conclusive = expected(plan)
         word = "Failed" if fails else "Passed" if is_conclusive else "Inconclusive"
-        with tempfile.TemporaryDirectory() as folder:
+        with tempfile.TemporaryDirectory(dir=MEMORY) as folder:
             pairs, words = reported(plan, draw, pathlib.Path(folder))
         self.assertEqual((pairs, words), (dict.fromkeys(pairs, (fails, is_conclusive)),
                                           dict.fromkeys(words, word)), f"seed {seed}: {plan}")
