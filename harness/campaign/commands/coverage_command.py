@@ -2,6 +2,7 @@
 
 import argparse
 import dataclasses
+import os
 import pathlib
 import sys
 import tempfile
@@ -76,6 +77,8 @@ def main(words, _):
     parser.add_argument("--engines", type=names, default=[], metavar="A,B",
                         help="measure only these engines")
     options = parser.parse_args(words)
+    # Even `--version` would write a profile into the working directory.
+    os.environ["LLVM_PROFILE_FILE"] = os.devnull
     try:
         build.require_checkout("this mode")
         store = Store(options.store)

@@ -3,6 +3,7 @@
 import argparse
 import contextlib
 import errno
+import os
 import pathlib
 import signal
 import subprocess
@@ -98,6 +99,19 @@ def test_the_coverage_of_an_engine_that_failed_is_refused(folder):
         program.command.return_value = ["sh", "-c", f"../a; exit {code}"]
         data = coverage_command.profile(folder, program, folder / "a", 1)
         assert bool(data) == is_kept, code
+
+
+def test_asking_an_instrumented_program_leaves_no_profile(folder):
+    counted(folder)
+    (folder / "default.profraw").unlink()
+
+    def ask(*_):
+        subprocess.run((folder / "a",), check=True, cwd=folder)
+        return []
+
+    with mock.patch.dict(os.environ), mock.patch.object(coverage_command, "engines_of", side_effect=ask) as asked:
+        assert coverage_command.main(["--store", str(folder / "store")], "") == 2
+    assert asked.called and not list(folder.glob("*.profraw"))
 
 
 def test_a_diff_says_which_lines_changed(_):
