@@ -296,6 +296,13 @@ SimFileSystem::Result<void> SimFileSystem::Lock(FileHandle file) {
 SimFileSystem::Result<PathKind> SimFileSystem::Kind(std::string_view path) {
   if (Fails(FileCall::kKind)) return Failed("examine", path, kFault);
   const std::optional<Place> place = Find(path);
+  for (size_t end = path.find('/'); !place && end != std::string_view::npos;
+       end = path.find('/', end + 1)) {
+    const std::optional<Place> above = Find(path.substr(0, end));
+    if (above && above->number && !At(*above->number).directory) {
+      return Failed("examine", path, "Not a directory");
+    }
+  }
   if (!place || !place->number) return PathKind::kNothing;
   return At(*place->number).directory ? PathKind::kDirectory : PathKind::kFile;
 }
@@ -312,6 +319,8 @@ SimFileSystem::Result<void> SimFileSystem::Rename(std::string_view from,
                          At(*source->number).directory)) {
     return Failed("rename", from, "File exists");
   }
+  // As in POSIX, two links to one file both stay.
+  if (target->number == source->number) return {};
   Change(source->directory, {source->name, target->name, *source->number});
   return {};
 }

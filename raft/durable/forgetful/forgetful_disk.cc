@@ -54,6 +54,7 @@ void ForgetfulDisk::Close(FileHandle file) {
 
 Result<void> ForgetfulDisk::Lock(FileHandle file) {
   Opened& opened = At(file);
+  if (opened.locks) return {};
   if (opened.node->locked) {
     return Fail(ErrorCode::kIo,
                 fmt::format("{} is locked", names_.PathOf(*opened.node)));

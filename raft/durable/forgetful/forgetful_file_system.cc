@@ -136,6 +136,7 @@ Result<PathKind> ForgetfulFileSystem::Kind(std::string_view path) {
   const std::lock_guard lock(disk_->mutex);
   const Result<Place> place = disk_->names().Find(path);
   if (!place) return std::unexpected(place.error());
+  if (place->below_file) return Failed("examine", path, "Not a directory");
   if (place->node == nullptr) return PathKind::kNothing;
   return place->node->directory ? PathKind::kDirectory : PathKind::kFile;
 }
@@ -149,6 +150,10 @@ Result<void> ForgetfulFileSystem::Rename(std::string_view from,
   if (!target) return std::unexpected(target.error());
   if (source->node == nullptr || target->directory != source->directory) {
     return Failed("rename", from, "No such file or directory");
+  }
+  if (target->node != nullptr &&
+      (source->node->directory || target->node->directory)) {
+    return Failed("rename", from, "File exists");
   }
   ForgetfulNode& directory = *source->directory;
   disk_->names().Make(directory, {source->name, target->name, source->node});

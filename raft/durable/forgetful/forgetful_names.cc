@@ -69,7 +69,12 @@ Result<ForgetfulNames::Place> ForgetfulNames::Find(std::string_view path) {
     const std::string_view name = path.substr(0, end);
     path.remove_prefix(std::min(end + 1, path.size()));
     if (name.empty()) continue;
-    if (place.node == nullptr || !place.node->directory) return Place();
+    if (place.node == nullptr) return Place();
+    if (!place.node->directory) {
+      place = Place();
+      place.below_file = true;
+      return place;
+    }
     const Result<void> read = ReadNames(*place.node);
     if (!read) return std::unexpected(read.error());
     place.directory = place.node;

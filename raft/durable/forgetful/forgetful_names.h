@@ -47,6 +47,7 @@ class ForgetfulNames {
     ForgetfulNode* directory = nullptr;  // None: there is no such directory.
     std::string name;
     ForgetfulNode* node = nullptr;  // None: there is nothing of that name.
+    bool below_file = false;        // A directory of the path is a file.
   };
 
   // `root` is a directory of the machine, and all paths begin with it. What has
