@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "harness/conformance/check.h"
@@ -18,7 +19,11 @@ std::vector<raft::Entry> DrawEntries(Random& random, raft::EntryId first) {
   std::vector<raft::Entry> entries(1 + random.Below(4));
   for (raft::Entry& entry : entries) {
     const size_t bytes = kDataSizes[random.Below(kDataSizes.size())];
-    entry = {first.term, first.index++, TestData(random.Next(), bytes)};
+    const uint64_t seed = random.Next();
+    // Zeros look like the part of a file that a torn write did not reach.
+    entry = {first.term, first.index++,
+             seed % 4 == 0 ? raft::Payload(std::string(bytes, '\0'))
+                           : TestData(seed, bytes)};
     entry.type = static_cast<raft::EntryType>(random.Below(3));
   }
   return entries;

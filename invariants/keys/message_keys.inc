@@ -48,12 +48,33 @@
 {"oracle-1", "Workload::make returned null"},
 {"workload_files-1", "Workload::open fails on an empty directory: {}"},
 
+// harness/conformance/log_stores_fuzz.cc
+{"log_stores_fuzz-1", "power cut"},
+{"log_stores_fuzz-2", "{}\n  The last events:{}"},
+
 // harness/durable/disk_model.cc
 {"disk_model-1", "a snapshot that was opened is in memory"},
 
 // harness/durable/disk_steps.cc
 {"disk_steps-1", "there is no directory"},
 {"disk_steps-2", "after an orderly stop, {}"},
+
+// harness/durable/file_systems_fuzz.cc
+{"file_systems_fuzz-1", "another error"},
+{"file_systems_fuzz-2", "sync everything: "},
+{"file_systems_fuzz-3", "open to write"},
+{"file_systems_fuzz-4", "open to read"},
+{"file_systems_fuzz-5", "kind of"},
+{"file_systems_fuzz-6", "rename to "},
+{"file_systems_fuzz-7", "make directory"},
+{"file_systems_fuzz-8", "{} in open file {} ({}): {}"},
+{"file_systems_fuzz-9", "read {} at {}"},
+{"file_systems_fuzz-10", "truncate to {}"},
+{"file_systems_fuzz-11", "write {} at {}"},
+{"file_systems_fuzz-12", "{} differs from POSIX\n  expected {}\n  got      {}\nThe calls before:\n  {}"},
+{"file_systems_fuzz-13", "SimFileSystem after a power cut"},
+{"file_systems_fuzz-14", "ForgetfulFileSystem after a kill"},
+{"file_systems_fuzz-15", "cannot create a folder in {}"},
 
 // harness/durable/log_steps.cc
 {"log_steps-1", "no directory"},
@@ -676,6 +697,12 @@
 {"posix_file_system-5", "create the directory"},
 {"posix_file_system-6", "open the directory"},
 {"sim_file_system-14/2", "sync the directory"},
+
+// raft/durable/forgetful/forgetful_disk.cc
+{"sim_file_system-5/3", "file {} is not open"},
+
+// raft/durable/forgetful/forgetful_names.cc
+{"forgetful_names-1", "{} is outside {}"},
 
 // raft/durable/snapshots/snapshot_directory.cc
 {"snapshot_directory-3", "cannot save {}: its data changed while it was written"},
