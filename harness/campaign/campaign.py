@@ -218,9 +218,9 @@ class Campaign:
             outcome.ineffective = dict.fromkeys(self.plan.settings,
                                                 "a fuzz target draws its own settings")
         runs_ended = collections.Counter()
-        for name, fell in zip(names, outcome.falls):
-            if fell.kind == "schedule":
-                runs_ended[name] += fell.times - fell.in_calls
+        for name, violation in zip(names, outcome.falls):
+            if violation.kind == "schedule":
+                runs_ended[name] += violation.times - violation.in_calls
         line = self.note(
             "slice", engine=ended.engine.name, seeds=[first, end],
             seconds=round(seconds, 3), runs=outcome.runs,

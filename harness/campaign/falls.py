@@ -118,9 +118,9 @@ def passed(record, build, time):
     that passes counts as another build than any that failed before. Only a find
     that never replayed stays flaky.
     """
-    fell, _ = moments(record)
-    latest = fell[-1][0] if fell else 0
-    is_flaky = (build["sum"] in {one for _, one in fell} and
+    failures, _ = moments(record)
+    latest = failures[-1][0] if failures else 0
+    is_flaky = (build["sum"] in {one for _, one in failures} and
                 record["replays"].get(build["sum"], {}).get("silent", -1) >= latest)
     return replayed(record, build if is_flaky else dict(build, sum=f"{build['sum']}@{latest}"),
                     time, False)

@@ -11,7 +11,7 @@ import math
 from collections.abc import Collection, Iterator
 from typing import Any
 
-from harness.campaign import attempts, falls, goals, runs, wording
+from harness.campaign import attempts, falls, finish, goals, runs, wording
 from harness.campaign.store import Store
 
 Record = dict[str, Any]
@@ -52,8 +52,8 @@ class Verdict:
     def exit_code(self, interrupted: bool) -> int:
         """`interrupted`: by the user, who needs no exit code to learn that."""
         if self.failing:
-            return 1
-        return 3 if self.defects or (self.shortfalls and not interrupted) else 0
+            return finish.RED
+        return finish.UNFIT if self.defects or (self.shortfalls and not interrupted) else finish.GOOD
 
 
 def fails(night: list[Record], name: str, record: Record) -> bool:

@@ -22,6 +22,7 @@
 #include "harness/world/disk/sim_file_system.h"
 #include "raft/base/check.h"
 #include "raft/base/error.h"
+#include "raft/durable/crc32c.h"
 #include "raft/durable/file_system/file_system.h"
 #include "raft/durable/file_system/paths.h"
 #include "raft/durable/file_system/posix_file_system.h"
@@ -51,9 +52,8 @@ constexpr std::array<uint64_t, 8> kNumbers = {0,   1,   9,    511,
                                               512, 513, 1024, 1700};
 
 std::string Show(std::string_view data) {
-  uint32_t sum = 0;
-  for (const char byte : data) sum = sum * 31 + static_cast<uint8_t>(byte);
-  return fmt::format("{} bytes #{:08x}", data.size(), sum);
+  return fmt::format("{} bytes #{:08x}", data.size(),
+                     raft::durable::ExtendCrc32c(0, data));
 }
 
 // The texts of errors may differ, but not their code.
