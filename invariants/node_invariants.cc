@@ -15,12 +15,14 @@ constexpr auto kNodeInvariants = std::to_array<Invariant>({
      "stops.",
      nullptr, 0, Topic::kClients, Level::kBlackBox},
     {"refusals_have_a_cause",
-     "A node refuses a command, a call or a message for a limit, or drops "
-     "entries that it is to keep, only if that limit is reached.",
+     "A call or a snapshot fails only for a cause that the simulator has "
+     "injected or seen. A node refuses a message for a limit, or drops entries "
+     "that it is to keep, only if that limit is reached.",
      nullptr, 0, Topic::kClients, Level::kBlackBox},
     {"failures_stop_the_node",
      "A node whose disk or state machine has failed calls on_failure once and "
-     "does nothing more. Stop reports a failed write.",
+     "does nothing more. Stop reports a failed write. No error that "
+     "affects the disk is ignored.",
      nullptr, 0, Topic::kDurability, Level::kBlackBox},
     {"lost_members_stop",
      "A member that receives evidence of its lost data stops, and does not "

@@ -22,6 +22,14 @@ struct CallsRun {
   std::vector<Action> actions;
 };
 
+// Of the running process of a threaded node.
+struct CallCounts {
+  uint64_t open = 0;
+  // They have met their deadline, although no leader has changed and no link
+  // was full.
+  uint64_t undisturbed_timeouts = 0;
+};
+
 // Of threaded nodes with a workload (Capability::kWorkload).
 class WorkloadHost : public Host {
  public:
@@ -42,6 +50,12 @@ class WorkloadHost : public Host {
   // The node's election timeout in ticks if it has accepted a read that has not
   // ended, and the run judges such reads. Otherwise 0. REQUIRES: the same.
   virtual uint64_t TimeoutIfReading(raft::NodeId id) const = 0;
+  // False in a trace of a release before 0.8.0.
+  virtual bool DemandsSuccess() const = 0;
+  // REQUIRES for both: the same.
+  virtual CallCounts CountCalls(raft::NodeId id) const = 0;
+  // True if the member has a directory id that the committed log lacks.
+  virtual bool LacksPublishedId(raft::NodeId id) const = 0;
   // After a violation: runs that may repeat it without a cluster.
   virtual std::vector<CallsRun> AsCalls() const = 0;
 };

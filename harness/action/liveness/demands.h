@@ -36,11 +36,24 @@ raft::Index HighestCommit(const World& world, const Outside& outside);
 // empty.
 invariants::Reason AwaitOpenReads(Rounds& rounds);
 
+// One of the healthy members besides the leader, or kNone.
+raft::NodeId ChooseFollower(const World& world, const Outside& outside,
+                            raft::NodeId leader);
+
 // Sends a write, unless proposal forwarding is off there, and then a read to a
 // healthy follower, and to no other node. Returns what is wrong if one of them
 // gets no response. REQUIRES: Missing is empty.
 invariants::Reason AskAFollower(const World& world, const Outside& outside,
                                 Rounds& rounds);
+
+// Of a threaded node's cluster: Missing, and then that the directory ids are
+// published if all members are healthy.
+invariants::Reason MissingOrUnpublished(const Rounds& rounds);
+
+// Makes each kind of call on a threaded leader and on one follower, one after
+// the other. Returns what is wrong if one times out without a disturbance. The
+// backend judges other failures. REQUIRES: Missing is empty.
+invariants::Reason MakeEveryCall(Rounds& rounds);
 
 // A healthy leader hands over to a voter that has all entries. Lets rounds
 // pass until it has; returns what is wrong if it does not.

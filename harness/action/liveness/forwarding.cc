@@ -12,21 +12,6 @@ constexpr uint64_t kForwardingClient = 1;
 // A read index can follow a heartbeat and an append on its link.
 constexpr uint64_t kForwardingCapacityMin = 3;
 
-// One of the healthy members besides the leader, or kNone.
-raft::NodeId ChooseFollower(const World& world, const Outside& outside,
-                            raft::NodeId leader) {
-  const raft::ConfState& members = world.member(leader).membership();
-  std::vector<raft::NodeId> followers;
-  for (const raft::IdList* ids : {&members.voters, &members.learners}) {
-    for (const raft::NodeId id : *ids) {
-      if (id == leader || !world.Knows(id) || !outside.IsCore(id)) continue;
-      if (world.member(id).up()) followers.push_back(id);
-    }
-  }
-  if (followers.empty()) return raft::kNone;
-  return followers[world.member(leader).applied() % followers.size()];
-}
-
 // Returns whether the call got a response. A removed node may still disrupt the
 // cluster, so the bound is that of a leadership transfer.
 bool IsServed(const World& world, Verb verb, raft::NodeId follower,
@@ -42,6 +27,20 @@ bool IsServed(const World& world, Verb verb, raft::NodeId follower,
 }
 
 }  // namespace
+
+raft::NodeId ChooseFollower(const World& world, const Outside& outside,
+                            raft::NodeId leader) {
+  const raft::ConfState& members = world.member(leader).membership();
+  std::vector<raft::NodeId> followers;
+  for (const raft::IdList* ids : {&members.voters, &members.learners}) {
+    for (const raft::NodeId id : *ids) {
+      if (id == leader || !world.Knows(id) || !outside.IsCore(id)) continue;
+      if (world.member(id).up()) followers.push_back(id);
+    }
+  }
+  if (followers.empty()) return raft::kNone;
+  return followers[world.member(leader).applied() % followers.size()];
+}
 
 invariants::Reason AskAFollower(const World& world, const Outside& outside,
                                 Rounds& rounds) {

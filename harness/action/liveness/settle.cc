@@ -1,5 +1,6 @@
 #include "harness/action/liveness/settle.h"
 
+#include <algorithm>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -8,6 +9,7 @@
 #include <vector>
 
 #include "harness/action/host.h"
+#include "harness/action/host_parts.h"
 #include "harness/action/liveness/backlog.h"
 #include "harness/action/liveness/core.h"
 #include "harness/action/liveness/demands.h"
@@ -103,8 +105,25 @@ invariants::Reason Await(Rounds& rounds, uint64_t bound,
   return unmet;
 }
 
+// A scenario's phase makes no calls that its author has not written, and a
+// sick or deaf member may disturb any call.
+bool DemandsEveryCall(const Rounds& rounds, const SettleOption& option) {
+  const WorkloadHost* const host = WorkloadOf(rounds.world());
+  return host != nullptr && host->DemandsSuccess() && !option.exact &&
+         !rounds.outside().deaf &&
+         std::ranges::none_of(rounds.outside().faults, IsSick);
+}
+
+invariants::Reason DemandEveryCall(Rounds& rounds, uint64_t bound) {
+  const auto missing = [&] { return MissingOrUnpublished(rounds); };
+  invariants::Reason unmet = Await(rounds, bound, missing);
+  if (unmet.key.empty() && !rounds.over()) unmet = MakeEveryCall(rounds);
+  return unmet.key.empty() ? Await(rounds, bound, missing) : unmet;
+}
+
 // Returns the first demand that is not met.
-invariants::Reason Demand(Rounds& rounds, bool quiet, uint64_t bound) {
+invariants::Reason Demand(Rounds& rounds, const SettleOption& option,
+                          uint64_t bound) {
   const World& world = rounds.world();
   const Outside& outside = rounds.outside();
   if (outside.frayed) {
@@ -115,7 +134,7 @@ invariants::Reason Demand(Rounds& rounds, bool quiet, uint64_t bound) {
   }
   invariants::Reason unmet;
   const auto goes_on = [&] { return unmet.key.empty() && !rounds.over(); };
-  if (quiet) {
+  if (option.settling == Settling::kQuiet) {
     rounds.set_quiet(true);
     rounds.Drain();  // What was in flight may depose the leader.
     unmet = Await(rounds, bound, [&] { return MissingCatchUp(rounds); });
@@ -131,10 +150,13 @@ invariants::Reason Demand(Rounds& rounds, bool quiet, uint64_t bound) {
   if (goes_on() && world.setup().extended_checks != 0) {
     unmet = AskAFollower(world, outside, rounds);
   }
-  return goes_on() ? HandOver(rounds) : unmet;
+  if (goes_on()) unmet = HandOver(rounds);
+  return goes_on() && DemandsEveryCall(rounds, option)
+             ? DemandEveryCall(rounds, bound)
+             : unmet;
 }
 
-SettleResult RunPhase(World& world, const Outside& outside, bool quiet,
+SettleResult RunPhase(World& world, const Outside& outside, const SettleOption& option,
                       Doer& doer, const SettleWatch& watch) {
   const Links links(world, outside);
   Rounds rounds(world, outside, doer, watch);
@@ -150,7 +172,7 @@ SettleResult RunPhase(World& world, const Outside& outside, bool quiet,
       world.liveness_rounds != 0
           ? world.liveness_rounds + world.setup().max_skew
           : SettleBound(world.setup(), outside.deaf || outside.frayed);
-  invariants::Reason unmet = Demand(rounds, quiet, settled.bound);
+  invariants::Reason unmet = Demand(rounds, option, settled.bound);
   result.violation = rounds.violation();
   result.interrupted = rounds.interrupted();
   if (rounds.storm() != 0) {
@@ -176,8 +198,7 @@ uint64_t SettleBound(const Setup& setup, bool somebody_is_deaf) {
 SettleResult Settle(World& world, const SettleOption& option, Doer& doer,
                     const SettleWatch& watch) {
   const Outside outside = ChooseOutside(world, option, doer);
-  const bool quiet = option.settling == Settling::kQuiet;
-  SettleResult result = RunPhase(world, outside, quiet, doer, watch);
+  SettleResult result = RunPhase(world, outside, option, doer, watch);
   if (option.exact) return result;
   const auto stalls = [&result] {
     const std::string& key = result.settled.key;
@@ -186,7 +207,7 @@ SettleResult Settle(World& world, const SettleOption& option, Doer& doer,
   if (stalls() && !NeedsARepairedMember(world, {}) &&
       ((outside.guessed && !HasSureQuorum(world, outside)) ||
        NeedsARepairedMember(world, outside))) {
-    result = RunPhase(world, {}, quiet, doer, watch);
+    result = RunPhase(world, {}, option, doer, watch);
   }
   if (stalls() && NeedsARepairedMember(world, {}))
     result.settled.key = result.settled.missing = "";

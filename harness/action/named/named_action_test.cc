@@ -40,7 +40,9 @@ TEST(NamedAction, TheNumbersOfStoredTracesKeepTheirMeaning) {
        "foreign_member node=2 peer=2 differs_in=cluster_id"},
       {NodeFaults(), "fail node=2 option=85",
        "apply_error node=2 unused=option:80"},
-      {NodeFaults(), "fail node=2 option=139", "fail node=2 option=139"},
+      {NodeFaults(), "fail node=2 key=1 option=171",
+       "file_error node=2 call=truncate nth=2"},
+      {NodeFaults(), "fail node=2 option=140", "fail node=2 option=140"},
       {FaultPhaseActions(), "fail node=1 peer=2 index=1400 key=1",
        "reset_connection node=1 peer=2 stream=appends after_bytes=1400 "
        "end=dialling"},

@@ -99,6 +99,9 @@ std::vector<NamedAction> Rows() {
       Row(kRottedSnapshot, "rot_snapshot", {kBit},
           "The newest snapshot has a flipped bit when it is read for a peer, "
           "until the node replaces it or restarts."),
+      Row(kFileError, "file_error", {kCall, kNthCall},
+          "That one of the following calls of this kind fails, even after a "
+          "restart."),
       InterruptedRow(Verb::kReady, "interrupted_ready",
                      "As `ready`, but another thread runs a round at that "
                      "[preemption point](node-simulation.md#preemption)."),

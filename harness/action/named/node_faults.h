@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "harness/action/named/named_action.h"
+#include "harness/world/disk/sim_file_system.h"
 
 namespace harness {
 
@@ -39,6 +40,7 @@ enum class NodeFault : uint8_t {
   kMissingFile = 24,
   kTwoDamagedFiles = 25,
   kRottedSnapshot = 26,
+  kFileError = 27,
 };
 // Faults come in groups of so many. Random walks and fuzz inputs select from
 // the first group, so a new fault does not change the meaning of a stored
@@ -90,6 +92,14 @@ inline constexpr std::array<std::string_view, 2> kParts = {"whole",
 inline constexpr std::array<std::string_view, 2> kDifferences = {
     "initial_members", "cluster_id"};
 
+inline constexpr std::array<FileCall, kNodeFaultParameters> kFileCalls = {
+    FileCall::kOpen,        FileCall::kWrite,        FileCall::kTruncate,
+    FileCall::kPreallocate, FileCall::kSyncData,     FileCall::kRename,
+    FileCall::kRemove,      FileCall::kSyncDirectory};
+inline constexpr std::array<std::string_view, kFileCalls.size()>
+    kFileCallNames = {"open",  "write",  "truncate", "preallocate",
+                      "fsync", "rename", "remove",   "sync_directory"};
+
 // In the order of WorkerId.
 inline constexpr std::array<std::string_view, 5> kWorkers = {
     "loop", "append", "apply", "snapshot", "read"};
@@ -98,6 +108,12 @@ inline constexpr Parameter kKey = {"key", &Action::key};
 inline constexpr Parameter kBy = {"by", &Action::option, 2, 8, 0, kWorkers};
 inline constexpr Parameter kPoint = {"at_point", &Action::option, 16, 0, 1};
 inline constexpr Parameter kOperation = Whole("operation", 1);
+inline constexpr Parameter kCall = {.name = "call",
+                                    .field = &Action::option,
+                                    .stride = kNodeFaults,
+                                    .count = kFileCalls.size(),
+                                    .choices = kFileCallNames};
+inline constexpr Parameter kNthCall = {"nth", &Action::key, 1, 0, 1};
 inline constexpr Parameter kBit = Whole("bit");
 inline constexpr Parameter kFile = Whole("file");
 inline constexpr Parameter kSegment = Whole("segment");

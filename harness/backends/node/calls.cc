@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/action/action.h"
+#include "harness/backends/node/checks/failure_causes.h"
 #include "harness/backends/node/events.h"
 #include "raft/base/payload.h"
 #include "raft/cluster/node/node.h"
@@ -196,6 +197,20 @@ raft::Answer Calls::InvokeAndWait(const Call& call) {
   }
 }
 
+// A request for a transfer is a fact for the earlier calls only.
+void Calls::NoteCircumstances(Call& call) {
+  facts_.Observe();
+  run_.facts.Note(node_, Fact::kTransferRequested,
+                  call.kind == Kind::kTransfer);
+  call.began_at = run_.facts.Advance();
+  facts_.Observe();
+  call.ticks_before = facts_.ticks();
+  call.drops_before =
+      run_.world->record.milestones.Count(invariants::Milestone::kLinkFull);
+  call.leader = probe_.driver().node().core().lead();
+  call.met_calls_max = CountOpen() >= settings_.calls_max;
+}
+
 void Calls::Begin(Call call) {
   call.blocks = may_block_ != nullptr && depth_ == 0 && !IsIdempotent(call) &&
                 call.kind != Kind::kCapture && may_block_();
@@ -210,6 +225,7 @@ void Calls::Begin(Call call) {
   call.applied_before = probe_.driver().applied();
   call.began_tick = watcher_.now();
   call.began_action = run_.world->record.actions;
+  NoteCircumstances(call);
   call.ticks_seen = 0;
   call.taken = false;
   call.ended = false;
@@ -256,6 +272,7 @@ void Calls::End(Call& call, const raft::Answer& answer) {
     goals_.Ended(*call.operation, answer);
   const bool had_ended = std::exchange(call.ended, true);
   CheckLimits(call, answer);
+  if (!had_ended) CheckCause(call, answer);
   if (had_ended) {
     events.Violate(kCallsEndOnce, "twice", "node {} ends a call twice", node_);
   } else if (depth_ > kCallbackDepthMax) {
@@ -315,6 +332,31 @@ void Calls::CheckLimits(const Call& call, const raft::Answer& answer) {
   }
 }
 
+void Calls::CheckCause(const Call& call, const raft::Answer& answer) {
+  if (answer.outcome == raft::Outcome::kApplied ||
+      settings_.demands_success == 0) {
+    return;
+  }
+  facts_.Observe();
+  const FailedCall failed = {.run = run_,
+                             .node = node_,
+                             .observer = facts_,
+                             .call = call,
+                             .answer = answer,
+                             .entry_bytes = DataOf(call).size(),
+                             .may_have_stopped = may_have_stopped_()};
+  if (IsUndisturbedTimeout(failed)) ++undisturbed_timeouts_;
+  const std::optional<MissingCause> missing = FindMissingCause(failed);
+  if (!missing) return;
+  run_.events.Violate(
+      kRefusalsHaveACause, missing->reason,
+      "node {} ends {} with {}{} ({}), which is justified only if {}", node_,
+      Describe(call),
+      answer.outcome == raft::Outcome::kUnknown ? "an unknown outcome and "
+                                                : "",
+      missing->reason, answer.detail, missing->fact);
+}
+
 void Calls::Refused(const Call& call, const raft::Answer& answer) {
   run_.call_entries.Refused(DataOf(call));
   if (call.kind == Kind::kTransfer &&
@@ -354,8 +396,12 @@ void Calls::LoopIsIdle(bool ticked) {
 }
 
 void Calls::CheckIdle() {
-  const auto call = std::ranges::find_if(
-      open_, [](const Call* one) { return one->is_local() && !one->ended; });
+  const raft::NodeId leader = probe_.driver().node().core().lead();
+  const auto call = std::ranges::find_if(open_, [&](const Call* one) {
+    const bool is_done = one->kind == Kind::kTransfer && one->to == leader &&
+                         settings_.demands_success != 0;
+    return (one->is_local() || is_done) && !one->ended;
+  });
   if (call == open_.end()) return;
   Checking(**call, [&] {
     run_.events.Violate("progress", "node.idle_with_query",

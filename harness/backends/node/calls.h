@@ -10,8 +10,10 @@
 #include <utility>
 #include <vector>
 
+#include "harness/action/host_parts.h"
 #include "harness/backends/node/checks/call_results.h"
 #include "harness/backends/node/checks/core_probe.h"
+#include "harness/backends/node/checks/fact_observer.h"
 #include "harness/backends/node/checks/node_goals.h"
 #include "harness/backends/node/checks/read_checks.h"
 #include "harness/backends/node/operations.h"
@@ -26,10 +28,11 @@ namespace harness::node_sim {
 class Calls {
  public:
   // The references outlive it, and it outlives the node. `settings` are those
-  // of the process.
+  // of the process. `may_have_stopped` is as in FailedCall.
   Calls(RunState& run, const Settings& settings, raft::NodeId node,
         Process& process, ReadChecks& watcher, NodeGoals& goals,
-        CoreProbe& probe, CallResults& results)
+        CoreProbe& probe, CallResults& results, FactObserver& facts,
+        std::function<bool()> may_have_stopped)
       : run_(run),
         settings_(settings),
         node_(node),
@@ -37,7 +40,9 @@ class Calls {
         watcher_(watcher),
         goals_(goals),
         probe_(probe),
-        results_(results) {}
+        results_(results),
+        facts_(facts),
+        may_have_stopped_(std::move(may_have_stopped)) {}
 
   // Proposes the command of a client's call, or runs its query.
   void Send(const Action& action, const harness::Call& sent);
@@ -53,6 +58,7 @@ class Calls {
   bool BlockNext(std::function<bool()> may_block) {
     return std::exchange(may_block_, std::move(may_block)) == nullptr;
   }
+  CallCounts Count() const { return {CountOpen(), undisturbed_timeouts_}; }
   bool HasOpenRead() const;
   // A line for each open call.
   std::vector<std::string> DescribeOpen() const;
@@ -75,6 +81,7 @@ class Calls {
   // The data of the call's entry; empty if it has none.
   static std::string DataOf(const Call& call);
   void Begin(Call call);
+  void NoteCircumstances(Call& call);
   std::string Describe(const Call& call) const;
   // Runs `check`, and names `call` in the violation that it reports.
   template <typename Check>
@@ -87,6 +94,7 @@ class Calls {
   size_t CountOpen() const;
   void End(Call& call, const raft::Answer& answer);
   void CheckLimits(const Call& call, const raft::Answer& answer);
+  void CheckCause(const Call& call, const raft::Answer& answer);
   void Refused(const Call& call, const raft::Answer& answer);
 
   RunState& run_;
@@ -97,12 +105,15 @@ class Calls {
   NodeGoals& goals_;
   CoreProbe& probe_;
   CallResults& results_;
+  FactObserver& facts_;
+  const std::function<bool()> may_have_stopped_;
   std::deque<Call> calls_;
   std::vector<Call*> open_;         // May also hold calls that have just ended.
   size_t depth_ = 0;                // Of nested callbacks.
   const Call* invoking_ = nullptr;  // Its callback form has not returned yet.
   bool is_blocked_ = false;         // A caller waits. `open_` lacks its call.
   std::function<bool()> may_block_;
+  uint64_t undisturbed_timeouts_ = 0;
   bool connected_ = true;
 };
 

@@ -82,6 +82,13 @@ class ClusterHost final : public WorkloadHost {
   uint64_t TimeoutIfReading(raft::NodeId id) const override {
     return live_->hosts[id - 1]->TimeoutIfReading();
   }
+  bool DemandsSuccess() const override {
+    return live_->run.settings.demands_success != 0;
+  }
+  CallCounts CountCalls(raft::NodeId id) const override {
+    return live_->hosts[id - 1]->CountCalls();
+  }
+  bool LacksPublishedId(raft::NodeId id) const override;
   // REQUIRES: no other copy of the world has continued.
   void AddStateTo(raft::Fingerprint& hash) const override;
   uint64_t OriginOf(const raft::Message& label) const override {

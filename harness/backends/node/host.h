@@ -18,11 +18,13 @@
 #include "harness/backends/node/checks/call_results.h"
 #include "harness/backends/node/checks/checked_machine.h"
 #include "harness/backends/node/checks/core_probe.h"
+#include "harness/backends/node/checks/fact_observer.h"
 #include "harness/backends/node/checks/failed_reads.h"
 #include "harness/backends/node/checks/message_queue.h"
 #include "harness/backends/node/checks/node_goals.h"
 #include "harness/backends/node/checks/read_checks.h"
 #include "harness/backends/node/checks/snapshot_limits.h"
+#include "harness/backends/node/checks/snapshot_outcomes.h"
 #include "harness/backends/node/checks/stored_state.h"
 #include "harness/backends/node/node_disk.h"
 #include "harness/backends/node/process.h"
@@ -62,6 +64,9 @@ class NodeHost {
   }
   std::vector<std::string> Pending() const;
   uint64_t TimeoutIfReading() const;
+  CallCounts CountCalls() const {
+    return life_ == nullptr ? CallCounts() : life_->calls.Count();
+  }
 
  private:
   // A process and its observers. Destroying it is a crash.
@@ -74,10 +79,12 @@ class NodeHost {
     CheckedMachine machine;
     ReadChecks watcher;
     NodeGoals goals;
+    FactObserver facts;
     CoreProbe probe;
     CallResults results;
     Calls calls;
     SnapshotLimits snapshots;
+    SnapshotOutcomes snapshot_outcomes;
     Bounds bounds;
     MessageQueue messages;
     FailedReads failed_reads;
@@ -87,7 +94,8 @@ class NodeHost {
     raft::Index applied = 0;  // As the core knew it after its last round.
     // For how many more ticks each worker does not run.
     std::array<uint64_t, kWorkers.size()> stalls = {};
-    bool stepped = true;  // The loop has run since the last inspection.
+    bool is_stopping = false;  // The application has called Stop.
+    bool stepped = true;       // The loop has run since the last inspection.
     bool paused = false;  // The timer does not fire while the loop is stalled.
     bool ticked = false;  // The timer has fired since the loop was last idle.
     // The snapshots whose end the transport has not reported yet.
@@ -113,7 +121,9 @@ class NodeHost {
   bool ReportShipments(raft::NodeId lost_to);
   // host_calls.cc
   bool DoCall(const Action& action);
-  bool MayBlock() const;
+  bool CanWait() const;
+  // The liveness phase needs calls that outlast a round trip.
+  bool MayBlock() const { return !run_.healed && CanWait(); }
   void RunForCaller(const std::function<bool()>& done);
   // host_start.cc
   void Found();
@@ -128,6 +138,8 @@ class NodeHost {
   void CountRestart(raft::Index loaded, raft::Index newest);
   void Drain(std::optional<WorkerId> skipped = std::nullopt);
   void Inspect();
+  void InspectIdle();
+  bool MayHaveStopped() const;
   bool OwnLogMayThrow();
   void ExpectNoException();
   void InspectFailure();

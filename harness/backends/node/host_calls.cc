@@ -15,7 +15,10 @@ bool NodeHost::DoCall(const Action& action) {
   const auto call = static_cast<NodeCall>(action.option);
   const bool blocks =
       call == NodeCall::kGetStatus || call == NodeCall::kWaitForLeader;
-  if (blocks && !MayBlock()) return false;
+  // Neither needs a round trip. In older traces the liveness phase forbids
+  // them.
+  if (blocks && !(run_.settings.demands_success != 0 ? CanWait() : MayBlock()))
+    return false;
   switch (call) {
     case NodeCall::kReadLocally:
       life.calls.ReadLocally(node_fault::kKey(action));
@@ -41,10 +44,9 @@ bool NodeHost::DoCall(const Action& action) {
   return true;
 }
 
-// A power cut must end the process between two actions, and the liveness phase
-// needs calls that outlast a round trip.
-bool NodeHost::MayBlock() const {
-  return !run_.healed && !disk_.is_armed() && run_.world->MayTick(id_, 1) &&
+// A power cut must end the process between two actions.
+bool NodeHost::CanWait() const {
+  return !disk_.is_armed() && run_.world->MayTick(id_, 1) &&
          std::ranges::count(life_->stalls, 0) == kWorkers.size();
 }
 

@@ -49,6 +49,13 @@ bool NodeHost::Inject(const Action& action) {
     case NodeFault::kPowerCut:
       return arm(DiskFault::Kind::kPowerCut,
                  "The power will fail before changing file operation");
+    case NodeFault::kFileError:
+      disk_.Aim(node_fault::kFileCalls[node_fault::kCall(action)],
+                node_fault::kNthCall(action));
+      run_.events.Note("An error awaits {} number {} from now.",
+                       node_fault::kFileCallNames[node_fault::kCall(action)],
+                       node_fault::kNthCall(action));
+      return true;
     case NodeFault::kSnapshotError:
       return set(machine_faults_.snapshot_fails, "snapshot will fail");
     case NodeFault::kApplyError:
@@ -151,6 +158,7 @@ void NodeHost::Heal() {
   run_.healed = true;
   machine_faults_ = {};
   disk_.Heal();
+  disk_.ClearAim();
   if (life_ == nullptr) return;
   life_->stalls = {};
   life_->paused = false;
@@ -221,21 +229,43 @@ void NodeHost::Inspect() {
   }
   ReportShipments(raft::kNone);
   life.bounds.CheckQueues();
-  if (!process.IsIdle()) return;
+  if (process.IsIdle()) InspectIdle();
+}
+
+void NodeHost::InspectIdle() {
+  Life& life = *life_;
   if (life.machine.failed() || disk_.damage().must_stop) {
     run_.events.Violate(kFailuresStopTheNode, "keeps_running",
                         "node {} keeps running after its {} has failed", id_,
                         life.machine.failed() ? "state machine" : "disk");
   }
+  if (const std::string& error = disk_.damage().fatal_error;
+      !error.empty() && run_.settings.demands_success != 0) {
+    run_.events.Violate(kFailuresStopTheNode, "ignores_error",
+                        "node {} keeps running after an I/O error in {}", id_,
+                        error);
+  }
   life.probe.CheckIdle();
   life.calls.CheckIdle();
+  life.snapshot_outcomes.CheckIdle();
   life.bounds.CheckIdle();
+  life.facts.NoteIdle();
   if (!disk_.is_limited())
     NoteVotersAreStored(run_.member(id_), id_, life.probe.driver());
   if (disk_.has_unreadable_file()) {
     life.failed_reads.CheckIdle(disk_.TakeFailedRead(), run_.member(id_).View(),
                                 life.snapshots.snapshot());
   }
+}
+
+// The calls end before `on_failure` runs, so a halted core counts too.
+// InspectFailure then demands a fault for it.
+bool NodeHost::MayHaveStopped() const {
+  const raft::Driver& driver = life_->probe.driver();
+  return life_->is_stopping || life_->machine.failed() ||
+         disk_.damage().may_stop || disk_.damage().power_is_off ||
+         driver.halted() || driver.node().failure() != nullptr ||
+         !life_->process->failures().empty();
 }
 
 // A workload's log may report a disk fault by throwing.
@@ -279,6 +309,7 @@ void NodeHost::InspectFailure() {
 void NodeHost::Exit() {
   Life& life = *life_;
   Process& process = *life.process;
+  life.is_stopping = true;
   const raft::Result<void> stopped = process.node().Stop();
   life.calls.ExpectAllEnded();
   life.calls.Disconnect();

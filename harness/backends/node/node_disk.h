@@ -29,6 +29,9 @@ inline constexpr std::string_view kOwnLogDirectory = "own-log";
 
 enum class FileOwner : uint8_t { kDiskLog, kOwnLog, kState };
 
+// As in `SyncData`.
+std::string_view FileCallName(FileCall call);
+
 // A fault that waits for a file operation.
 struct DiskFault {
   enum class Kind : uint8_t {
@@ -50,6 +53,11 @@ struct DiskDamage {
   bool any = false;
   bool own_log = false;  // An operation of FileOwner::kOwnLog failed.
   bool state = false;    // One of FileOwner::kState did.
+  uint64_t failed_operations = 0;
+  // Injected errors that a DiskLog may not ignore: the number of those of the
+  // snapshot worker, and the text of another one.
+  uint64_t snapshot_errors = 0;
+  std::string fatal_error = {};
 };
 
 // Outlives the file systems that it hands out.
@@ -70,6 +78,9 @@ class NodeDisk {
   std::unique_ptr<raft::durable::FileSystem> Mount(FileOwner owner);
   // Creates a directory durably, unless it exists. No fault strikes.
   void EnsureDirectory(std::string_view directory);
+  // Gives `directory` a device of its own, so that no file can be linked out of
+  // it. The devices share their free space.
+  void MountVolumeAt(std::string directory) { volume_ = std::move(directory); }
   // Renames a directory durably, to a name that nothing uses.
   void MoveAway(std::string_view directory);
 
@@ -88,8 +99,14 @@ class NodeDisk {
   void Arm(const DiskFault& fault) { fault_ = fault; }
   void Disarm() { fault_.reset(); }
   bool is_armed() const { return fault_.has_value(); }
+  // Makes the `nth` such call from now fail, also in a later process.
+  void Aim(FileCall call, uint64_t nth) { aim_ = {.nth = nth, .of = call}; }
+  void ClearAim() { aim_.reset(); }
+  bool is_aimed() const { return aim_.has_value(); }
   // Leaves `bytes` of free space.
   void Fill(uint64_t bytes);
+  uint64_t used() const { return files_.used(); }
+  void Free() { files_.SetSpace(std::nullopt); }
   bool is_limited() const { return files_.space().has_value(); }
   // These make reads of one file fail until Heal, and return false if there is
   // no such file. The snapshot is the newest; `one_byte` is in its middle.
@@ -140,16 +157,23 @@ class NodeDisk {
   };
   class View;
 
+  bool IsOnOwnVolume(std::string_view path) const {
+    return !volume_.empty() && path.starts_with(volume_);
+  }
   std::string NewestSnapshotName();
   void ApplyRot(raft::durable::FileHandle file, uint64_t offset,
                 std::span<char> bytes);
   bool Strikes(FileCall call, std::optional<WorkerId> worker);
+  void DemandEffect(FileCall call, std::string_view file,
+                    std::optional<WorkerId> worker, const raft::Error& error);
   bool IsUnreadable(raft::durable::FileHandle file, uint64_t offset,
                     uint64_t bytes) const;
 
   SimFileSystem files_;
   std::optional<DiskFault> fault_;
+  std::optional<FileFault> aim_;
   DiskDamage damage_;
+  std::string volume_;
   bool state_exposed_ = false;
   bool records_ = false;
   std::vector<SimFileSystem> images_;

@@ -27,6 +27,7 @@ raft::Result<std::unique_ptr<raft::LogStore>> Process::OpenDiskLog(
       executor_);
   if (!log) return std::unexpected(log.error());
   cut_tail_ = (*log)->torn_bytes() != 0;
+  warnings_ = (*log)->warnings();
   return *std::move(log);
 }
 

@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -89,6 +90,9 @@ class Process final : private raft::PeerTransport {
   bool from_checkpoint() const { return from_checkpoint_; }
   // True if Launch has cut a torn tail off the log.
   bool cut_tail() const { return cut_tail_; }
+  // True if Launch has opened the log. A DiskLog may have warnings.
+  bool has_opened_log() const { return log_ != nullptr; }
+  const std::vector<std::string>& warnings() const { return warnings_; }
 
  private:
   raft::Result<std::unique_ptr<raft::LogStore>> OpenDiskLog(
@@ -113,6 +117,7 @@ class Process final : private raft::PeerTransport {
   const raft::Storage* log_ = nullptr;
   bool has_timer_ = true;
   bool cut_tail_ = false;
+  std::vector<std::string> warnings_;
   bool from_checkpoint_ = false;
   std::vector<Packet> sent_;
   std::vector<raft::Error> failures_;

@@ -10,6 +10,7 @@
 
 #include "harness/action/backend/backend.h"
 #include "harness/backends/node/checks/call_entries.h"
+#include "harness/backends/node/checks/facts.h"
 #include "harness/backends/node/checks/log_checks.h"
 #include "harness/backends/node/checks/oracle.h"
 #include "harness/backends/node/events.h"
@@ -33,6 +34,7 @@ struct RunState {
         operations(used, cluster.setup.jitter_seed, cluster.settings.inputs,
                    settings.SendsEqualBytes()),
         oracle(used, operations, events),
+        facts(cluster.setup.total()),
         log_checks(events),
         call_entries(operations, events) {}
 
@@ -55,6 +57,7 @@ struct RunState {
   invariants::CommandLedger ledger;
   Operations operations;
   Oracle oracle;
+  Facts facts;
   LogChecks log_checks;
   CallEntries call_entries;
   // All that were sent. The harness's network carries their positions.

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "harness/backends/node/checks/facts.h"
 #include "harness/backends/node/operations.h"
 #include "raft/types.h"
 
@@ -34,6 +35,12 @@ struct SentCall {
   uint64_t began_action = 0;
   uint64_t deadline_ticks = 0;
   uint64_t ticks_seen = 0;  // By the loop, after it took the call.
+  // For the table of causes. All are as at the call.
+  Facts::Time began_at = 0;
+  uint64_t ticks_before = 0;  // Of the core.
+  uint64_t drops_before = 0;  // By full links.
+  raft::NodeId leader = raft::kNone;
+  bool met_calls_max = false;
   bool taken = false;
   bool ended = false;
 

@@ -98,7 +98,8 @@ invariants::Mechanisms MechanismsOf(const Settings& settings,
   }
   if (settings.preemption != 0 && MayPreempt(workload))
     mechanisms |= has::kPreemption;
-  if (settings.other_calls != 0) mechanisms |= has::kOtherCalls;
+  if (settings.other_calls != 0 || settings.demands_success != 0)
+    mechanisms |= has::kOtherCalls;
   if (settings.command_bytes_max < raft::NodeOptions().command_bytes_max)
     mechanisms |= has::kCommandLimit;
   if (workload.open != nullptr) mechanisms |= has::kStateOnDisk;

@@ -71,6 +71,7 @@ struct Settings {
   uint64_t other_calls = 0;
   uint64_t manual_ticks = 0;
   uint64_t judges_reads = 0;
+  uint64_t demands_success = 0;
 
   bool IsOlderLeader(raft::NodeId id) const {
     return (older_leaders >> (id - 1) & 1U) != 0;

@@ -85,6 +85,11 @@ constexpr auto kHelp = std::to_array<Help>({
     {"judges_reads",
      "1, in every run: the liveness phase demands a result for each read that "
      "is still open."},
+    {"demands_success",
+     "1, in every run: [each failure needs a "
+     "cause](node-simulation.md#causes), "
+     "each injected error needs an effect, and the liveness phase makes every "
+     "kind of call."},
 });
 
 }  // namespace

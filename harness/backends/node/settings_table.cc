@@ -178,6 +178,7 @@ std::vector<Row> MakeRows() {
       {"other_calls", &Settings::other_calls, {{0}, {1}}, {3, 1}},
       {"manual_ticks", &Settings::manual_ticks, {{0}, {1}}, {15, 1}},
       {"judges_reads", &Settings::judges_reads, {{0}, {1}}, {0, 1}},
+      {"demands_success", &Settings::demands_success, {{0}, {1}}, {0, 1}},
   };
   AddDefaults(rows);
   return rows;
@@ -254,6 +255,7 @@ Cluster DefaultNodeCluster() {
   auto& options = cluster.settings.options;
   options.emplace_back("older_leaders", "none");
   options.emplace_back("judges_reads", "1");
+  options.emplace_back("demands_success", "1");
   for (const Row& row : Rows()) {
     if (!row.standard.empty()) options.emplace_back(row.name, row.standard);
   }

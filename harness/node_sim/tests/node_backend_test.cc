@@ -164,7 +164,8 @@ TEST(NodeBackend, FaultsKeepTheirOptions) {
   EXPECT_EQ(NodeFaultOf(178), NodeFault::kDamagedChunk);
   EXPECT_EQ(node_fault::kBit({.option = 178}), 3);
   EXPECT_EQ(NodeFaultOf(138), NodeFault::kRottedSnapshot);
-  EXPECT_FALSE(NodeFaultOf(139).has_value());
+  EXPECT_EQ(NodeFaultOf(139), NodeFault::kFileError);
+  EXPECT_FALSE(NodeFaultOf(140).has_value());
   EXPECT_FALSE(NodeFaultOf(UINT64_MAX).has_value());
   // Fuzz inputs select an option modulo this number.
   EXPECT_EQ(InitialWorld(Script(1).trace()).member(1).fail_options(), 128);

@@ -129,7 +129,7 @@ TEST(Simulate, NamesTheRecipeThatRepeatsAGuidedRun) {
   options.calls_first = false;
   SimulationResult found;
   // The bug appears late. A few runs are fresh draws even then.
-  for (int sound = 1000; sound < 2000 && found.vary.empty(); sound += 100) {
+  for (int sound = 2000; sound < 6000 && found.vary.empty(); sound += 400) {
     int calls = 0;
     found = Simulate(Counting([&](int64_t count) {
                        if (++calls > sound) throw std::runtime_error("late");

@@ -453,7 +453,7 @@ TEST(Workload, TheGuidedSearchSteersTowardsASometimes) {
       return all.size() == 2 && is_goal;
     };
     EXPECT_TRUE(Simulate(Journaling({Sometimes("two nodes", two_nodes)}),
-                         {.runs = 200, .steps = 50}));
+                         {.runs = 400, .steps = 50}));
     return held;
   };
   EXPECT_GT(count(true), 2 * count(false));

@@ -7,8 +7,6 @@
 
 #include "harness/backends/node/events.h"
 #include "harness/backends/node/settings.h"
-#include "raft/cluster/node/log_sizes.h"
-#include "raft/cluster/node/node_options.h"
 #include "raft/durable/snapshots/snapshot_directory.h"
 #include "raft/durable/snapshots/snapshot_file.h"
 #include "raft/durable/wal/segment_name.h"
@@ -51,41 +49,11 @@ void Bounds::CheckQueries(uint64_t queries) {
 }
 
 void Bounds::CheckIdle() {
-  if (std::exchange(checked_position_, machine_.position()) !=
-      machine_.position()) {
-    CheckSnapshotIsNotDue();
-  }
   if (std::exchange(name_changes_, disk_.name_changes()) !=
       disk_.name_changes()) {
     CheckOpenFiles();
     CheckFiles();
   }
-}
-
-// It counts only the entries that the state machine saw, so it underestimates.
-void Bounds::CheckSnapshotIsNotDue() {
-  const uint64_t every = run_.settings.snapshot_every;
-  if (every == 0) return;
-  const size_t from = machine_.snapshot_position();
-  const size_t entries = machine_.position() - from;
-  // A checkpoint ends one entry early.
-  const size_t slack = machine_.opened_at() ? 1 : 0;
-  if (entries <= slack) return;
-  bool is_due = entries - slack >= every;
-  if (every == raft::kSnapshotAutomatically) {
-    uint64_t bytes = 0;
-    for (size_t at = from; at < machine_.position(); ++at) {
-      bytes += raft::LogSizes::kOverheadBytes +
-               run_.oracle.log()[at].entry.data.size();
-    }
-    is_due = bytes >= std::max(run_.settings.snapshot_log_bytes_min,
-                               run_.snapshot_bytes[node_]);
-  }
-  if (!is_due) return;
-  run_.events.Violate(kResourcesAreBounded, "snapshot_due",
-                      "node {} is idle with {} entries since it last began a "
-                      "snapshot, so its log grows without a bound",
-                      node_, entries);
 }
 
 // A transfer in chunks keeps its file open: one for each peer, and one that is

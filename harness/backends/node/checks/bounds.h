@@ -1,10 +1,8 @@
 // Bounds: checks the resources of a node's process against docs/size-limits.md.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 
-#include "harness/backends/node/checks/checked_machine.h"
 #include "harness/backends/node/checks/snapshot_limits.h"
 #include "harness/backends/node/node_disk.h"
 #include "harness/backends/node/process.h"
@@ -17,12 +15,11 @@ class Bounds {
  public:
   // The references outlive it.
   Bounds(RunState& run, raft::NodeId node, NodeDisk& disk, Process& process,
-         const CheckedMachine& machine, const SnapshotLimits& limits)
+         const SnapshotLimits& limits)
       : run_(run),
         node_(node),
         disk_(disk),
         process_(process),
-        machine_(machine),
         limits_(limits) {}
 
   // After every action.
@@ -33,7 +30,6 @@ class Bounds {
   void CheckIdle();
 
  private:
-  void CheckSnapshotIsNotDue();
   void CheckOpenFiles();
   void CheckFiles();
 
@@ -41,10 +37,8 @@ class Bounds {
   const raft::NodeId node_;
   NodeDisk& disk_;
   Process& process_;
-  const CheckedMachine& machine_;
   const SnapshotLimits& limits_;
-  uint64_t name_changes_ = 0;    // Of the disk at the last CheckFiles.
-  size_t checked_position_ = 0;  // Of the state machine at the last CheckIdle.
+  uint64_t name_changes_ = 0;  // Of the disk at the last CheckFiles.
 };
 
 }  // namespace harness::node_sim

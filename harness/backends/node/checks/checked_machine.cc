@@ -290,10 +290,16 @@ raft::StateMachine::Picture CheckedMachine::Observed(Picture picture,
                  at_once = std::move(at_once)]() -> raft::Result<std::string> {
     if (!MayRun("a snapshot's function", WorkerId::kSnapshot) ||
         Fails(faults_.snapshot_fails, "a snapshot")) {
+      run_.facts.Note(instance_.node, Fact::kSnapshotFunctionFailed);
       return InjectedError();
     }
     raft::Result<std::string> bytes =
         Guarded("A snapshot's function", [&] { return BytesOf(picture); });
+    // The liveness phase raises the limit.
+    run_.facts.Note(
+        instance_.node, Fact::kSnapshotFunctionFailed,
+        !bytes ||
+            (!run_.healed && bytes->size() > run_.settings.snapshot_bytes_max));
     if (!bytes && stored_.disk_failed()) return bytes;
     if (!bytes) {
       run_.events.Violate(kNoMachineFailure, "snapshot_error",

@@ -143,6 +143,7 @@ void CoreProbe::Open() {
 
 bool CoreProbe::Reopen() {
   Close();
+  facts_.Observe();
   if (!run_.events.violated() && run_.member(id_).up()) Open();
   return is_open_;
 }
@@ -153,7 +154,7 @@ void CoreProbe::Stepping(DriverInput input, const raft::Message* message) {
   if (input == DriverInput::kTick) {
     step_.ticks = 1;
     ticked_ = true;
-    ++ticks_;
+    facts_.CountTick();
     member.missed_ticks() -= std::min<uint64_t>(member.missed_ticks(), 1);
   } else if (input == DriverInput::kHear) {
     output_.NoteHeard({&driver_->answers().front(), 1});
@@ -221,6 +222,7 @@ void CoreProbe::BeginFinishing() {
 void CoreProbe::HandedOut(const raft::Batch& batch) {
   run_.log_checks.HandedOut(batch);
   run_.call_entries.HandedOut(batch);
+  run_.facts.Note(id_, Fact::kMembershipChanged, batch.change.has_value());
   if (!is_open_) return;
   NodeMember& member = run_.member(id_);
   auto& out = member.handed_out().batches.emplace_back();
@@ -283,6 +285,8 @@ void CoreProbe::Wrote(const raft::SnapshotPtr& snapshot,
                       std::span<const raft::Entry> entries,
                       const raft::HardState* hard_state) {
   goals_.Wrote(snapshot, entries);
+  run_.facts.Note(id_, Fact::kInstalledSnapshot, snapshot != nullptr);
+  run_.facts.Note(id_, Fact::kMembershipChanged, snapshot != nullptr);
   if (!is_open_) return;
   if (snapshot != nullptr &&
       std::ranges::any_of(driver_->appending(), [](const raft::Message& write) {
@@ -346,6 +350,7 @@ void CoreProbe::CheckStallIsReported(const raft::Glance& glance) {
 void CoreProbe::Rested(const raft::Glance& glance,
                        const raft::ConfState& members) {
   Close();
+  facts_.Observe();
   NoteVoters(run_.member(id_), id_, glance.applied, members);
   if (ticked_) CheckStallIsReported(glance);
   for (const raft::NodeId peer : glance.divergence.peers) {
@@ -456,7 +461,7 @@ void CoreProbe::Close() {
   member.Remember(step_, world.ghost);
   // A restarted node ignores vote requests for the whole of its stored promise,
   // also those of its own term, and owes their senders no time.
-  if (ticks_ < core().config().earlier_promise && step_.delivered &&
+  if (facts_.ticks() < core().config().earlier_promise && step_.delivered &&
       made_.empty()) {
     member.mutable_memory().yields = 0;
   }

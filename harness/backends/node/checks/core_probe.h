@@ -10,6 +10,7 @@
 
 #include "harness/action/step_observer.h"
 #include "harness/backends/node/checks/checked_machine.h"
+#include "harness/backends/node/checks/fact_observer.h"
 #include "harness/backends/node/checks/idle_replication.h"
 #include "harness/backends/node/checks/node_goals.h"
 #include "harness/backends/node/checks/read_checks.h"
@@ -21,20 +22,21 @@
 
 namespace harness::node_sim {
 
-// It also passes the watcher's calls on to `reads` and `goals`.
+// It also passes the watcher's calls on to `reads`, `goals` and `facts`.
 class CoreProbe final : public raft::Watcher, private StepObserver {
  public:
   // The references outlive it.
   CoreProbe(RunState& run, raft::NodeId id, const SimExecutor& executor,
             const NodeDisk& disk, const CheckedMachine& machine,
-            ReadChecks& reads, NodeGoals& goals)
+            ReadChecks& reads, NodeGoals& goals, FactObserver& facts)
       : run_(run),
         id_(id),
         executor_(executor),
         disk_(disk),
         machine_(machine),
         read_checks_(reads),
-        goals_(goals) {}
+        goals_(goals),
+        facts_(facts) {}
 
   // Node::Start has succeeded.
   void Started(bool repaired);
@@ -50,7 +52,10 @@ class CoreProbe final : public raft::Watcher, private StepObserver {
   raft::Index loaded() const { return loaded_; }
 
   void Began(const raft::Storage& log) override { log_ = &log; }
-  void Attached(const raft::Driver& driver) override { driver_ = &driver; }
+  void Attached(const raft::Driver& driver) override {
+    driver_ = &driver;
+    facts_.Attach(driver);
+  }
   void Stepping(raft::DriverInput input, const raft::Message* message) override;
   void Heard(const raft::Message& message) override;
   void Rejected(const raft::Error& error) override;
@@ -83,6 +88,7 @@ class CoreProbe final : public raft::Watcher, private StepObserver {
   const CheckedMachine& machine_;
   ReadChecks& read_checks_;
   NodeGoals& goals_;
+  FactObserver& facts_;
   IdleReplication replication_{run_.events, id_};
   const raft::Storage* log_ = nullptr;
   const raft::Driver* driver_ = nullptr;
@@ -93,7 +99,6 @@ class CoreProbe final : public raft::Watcher, private StepObserver {
   // rounds at the last one.
   uint64_t stalled_ticks_ = 0;
   uint64_t apply_rounds_ = 0;
-  uint64_t ticks_ = 0;   // Of the core, since the start.
   bool ticked_ = false;  // In this round of the loop.
 
   // Of the step that is open. The sizes are those before it.

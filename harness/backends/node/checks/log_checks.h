@@ -22,6 +22,7 @@ class LogChecks {
   // A node writes a snapshot over a log that ended at `last`.
   void Installing(raft::Index last, raft::Index snapshot);
 
+  bool HasPublished(raft::NodeId id) const { return published_.contains(id); }
   // Checks the ids that `process` sends to its peers.
   void CheckIds(const Process& process, raft::Index applied);
 

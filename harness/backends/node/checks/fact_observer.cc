@@ -1,0 +1,88 @@
+#include "harness/backends/node/checks/fact_observer.h"
+
+#include "raft/transport/node_messages.h"
+
+namespace harness::node_sim {
+namespace {
+
+// A DiskLog measures its free space every 100 ms.
+constexpr std::chrono::milliseconds kSpaceIsStaleFor{250};
+
+}  // namespace
+
+void FactObserver::Observe() {
+  ObserveDisk();
+  if (driver_ == nullptr) return;
+  const raft::Raft& core = driver_->node().core();
+  const auto note = [this](Fact fact, bool holds) {
+    run_.facts.Note(node_, fact, holds);
+  };
+  const std::pair leader(core.lead(), core.term());
+  note(Fact::kLeaderChanged, std::exchange(leader_, leader) != leader);
+  note(Fact::kKnowsNoLeader, core.lead() == raft::kNone);
+  const bool leads = core.role() == raft::Role::kLeader;
+  note(Fact::kDoesNotLead, !leads);
+  const raft::Index applied = driver_->applied();
+  note(Fact::kHasAppliedNothing, applied == 0);
+  if (const raft::Term forgotten = run_.member(node_).forgotten()) {
+    note(Fact::kIsRefilling,
+         core.log().TermAt(applied).value_or(0) <= forgotten);
+  }
+  if (!leads) return;
+  note(Fact::kLeadsWithoutMembership,
+       core.tracker().progress().Find(node_) == nullptr);
+  note(Fact::kIsTransferring, core.lead_transferee() != raft::kNone);
+  note(Fact::kHasUncommittedBytes, core.uncommitted_size() > 0);
+  note(Fact::kHasUnappliedEntries,
+       core.log().LastIndex() > core.log().applied());
+  note(core.tracker().voters().outgoing.empty() ? Fact::kIsNotJoint
+                                                : Fact::kIsJoint,
+       true);
+}
+
+void FactObserver::ObserveDisk() {
+  observed_at_ = executor_.Now();
+  if (disk_.is_limited()) limited_at_ = observed_at_;
+  run_.facts.Note(node_, Fact::kDiskIsLimited, limited_at_.has_value());
+  const uint64_t failed = disk_.damage().failed_operations;
+  run_.facts.Note(node_, Fact::kFileOperationFailed,
+                  std::exchange(failed_operations_, failed) != failed);
+}
+
+void FactObserver::Delivered(const raft::Message& message) {
+  Facts& facts = run_.facts;
+  const raft::Raft& core = driver_->node().core();
+  if (message.type == raft::MessageType::kTransferLeader) {
+    facts.Note(node_, Fact::kTransferRequested);
+  } else if (const auto receipts = raft::ReceiptsIn(message)) {
+    for (const auto& receipt : receipts->appended) {
+      facts.Note(node_, Fact::kReceiptWasLate,
+                 receipt.index <= core.log().committed());
+    }
+  } else if (const auto refusal = raft::RefusalIn(message)) {
+    const auto reason = static_cast<raft::Reason>(refusal->reason);
+    refusals_[{message.from, reason}] = facts.Advance();
+    facts.Note(node_, Fact::kPeerHadOtherTerm,
+               run_.world->member(message.from).View().term != core.term());
+  }
+}
+
+// The loop has run at `observed_at_`, and so has begun any check that was due.
+void FactObserver::NoteIdle() {
+  if (disk_.is_limited()) {
+    limited_at_ = executor_.Now();
+  } else if (limited_at_ && observed_at_ >= *limited_at_ + kSpaceIsStaleFor) {
+    limited_at_.reset();
+  }
+}
+
+// The simulator does not know the limits of a workload's own log.
+bool FactObserver::ExcusesSnapshot(Facts::Time time) const {
+  const Facts& facts = run_.facts;
+  return run_.workload.open_log != nullptr ||
+         facts.HeldSince(time, node_, Fact::kSnapshotFunctionFailed) ||
+         facts.HeldSince(time, node_, Fact::kFileOperationFailed) ||
+         facts.HeldSince(time, node_, Fact::kDiskIsLimited);
+}
+
+}  // namespace harness::node_sim

@@ -1,0 +1,65 @@
+// FactObserver: notes the Facts of one process of a node.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "harness/backends/node/checks/facts.h"
+#include "harness/backends/node/node_disk.h"
+#include "harness/backends/node/run_state.h"
+#include "harness/backends/node/sim_executor.h"
+#include "raft/cluster/node/answer.h"
+#include "raft/driver.h"
+#include "raft/types.h"
+
+namespace harness::node_sim {
+
+class FactObserver {
+ public:
+  // When a refusal last arrived, by its sender and its reason.
+  using Refusals = std::map<std::pair<raft::NodeId, raft::Reason>, Facts::Time>;
+
+  // The references outlive it.
+  FactObserver(RunState& run, raft::NodeId node, const NodeDisk& disk,
+               SimExecutor& executor)
+      : run_(run), node_(node), disk_(disk), executor_(executor) {}
+
+  // `driver` is the node's, and outlives all further calls.
+  void Attach(const raft::Driver& driver) { driver_ = &driver; }
+  // Notes the node's state. It precedes each input of the core, and follows
+  // each round of the loop.
+  void Observe();
+  void CountTick() { ++ticks_; }
+  // The node has taken `message` from its transport.
+  void Delivered(const raft::Message& message);
+  // No worker has a task.
+  void NoteIdle();
+
+  // The ticks that the core has had.
+  uint64_t ticks() const { return ticks_; }
+  const Refusals& refusals() const { return refusals_; }
+  // True if something since `time` may have made a snapshot fail.
+  bool ExcusesSnapshot(Facts::Time time) const;
+
+ private:
+  void ObserveDisk();
+
+  RunState& run_;
+  const raft::NodeId node_;
+  const NodeDisk& disk_;
+  SimExecutor& executor_;
+  const raft::Driver* driver_ = nullptr;
+  uint64_t ticks_ = 0;
+  Refusals refusals_;
+  // These are as at the last Observe.
+  std::pair<raft::NodeId, raft::Term> leader_;
+  uint64_t failed_operations_ = 0;
+  std::chrono::nanoseconds observed_at_{0};
+  // When the disk was last seen with a limit, until the node must know better.
+  std::optional<std::chrono::nanoseconds> limited_at_;
+};
+
+}  // namespace harness::node_sim
