@@ -40,7 +40,8 @@ void NoteRoles(const Step& step, const Ghost& ghost, Milestones& milestones) {
                        Has(step.membership_before->voters, step.node) &&
                        !Has(step.membership->voters, step.node);
   if (removed) milestones.Add(Milestone::kLeaderRemoved);
-  if (!leads && step.after.term == step.before.term && !removed) {
+  if (!leads && step.after.term == step.before.term && !removed &&
+      step.ticks != 0 && step.checks_quorum) {
     milestones.Add(Milestone::kLeaderLostQuorum);
   }
   if (step.before.transferee == raft::kNone) return;

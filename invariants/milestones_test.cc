@@ -56,7 +56,12 @@ Scene Leads() {
 TEST(Milestones, TellWhyALeaderStepsDown) {
   Scene scene = Leads();
   scene.step.after.role = raft::Role::kFollower;
+  scene.step.ticks = 1;
+  EXPECT_EQ(Reached(scene), List{}) << "it has no check-quorum";
+  scene.step.checks_quorum = true;
   EXPECT_EQ(Reached(scene), List{Milestone::kLeaderLostQuorum});
+  scene.step.ticks = 0;
+  EXPECT_EQ(Reached(scene), List{}) << "only a tick checks the quorum";
   scene.step.after.term = 3;
   EXPECT_EQ(Reached(scene), List{Milestone::kLeaderSteppedDown});
   Scene crash = Crashed(1, 2);

@@ -47,12 +47,10 @@ void CountCommonGoals(World& world, const Rules& rules, invariants::Step step,
   step.membership_before = &before;
   step.membership = &world.member(step.node).membership();
   step.restarted = false;  // The first start is no restart.
-  // A leader that was removed earlier steps down without a lost quorum.
-  if (!raft::Contains(before.voters, step.node) && !KeepsLeading(step) &&
-      step.after.term == step.before.term &&
-      step.before.role == raft::Role::kLeader) {
-    step.before.role = step.after.role;
-  }
+  // The options and timers of a subject are unknown. A voter that steps down in
+  // its term without a message has checked its quorum.
+  step.checks_quorum = raft::Contains(before.voters, step.node);
+  step.ticks = step.delivered ? 0 : 1;
   // Without the vote in the status, the reason for a refusal is unknown.
   if (!rules.Can(Capability::kLog)) step.after.vote = step.node;
   step.before.up = true;  // A node may be elected as it starts.
