@@ -4,10 +4,10 @@
     ci/refresh --large    also recount the large and huge models
 
 It rewrites the golden fingerprints and their versions, the models' counts, the
-record of the released traces, the tests' seeds, the message table, and
-generated pages and lists. It searches for each stale regression trace again on
-its mutant, for a CPU minute. It names the files that need repair by hand, and
-deletes none.
+record of the released traces, the tests' seeds, the common goals, the message
+table, and generated pages and lists. It searches for each stale regression
+trace again on its mutant, for a CPU minute. It names the files that need repair
+by hand, and deletes none.
 
 If the library violates an invariant, or a model misses a coverage goal, it
 records no behaviour. A version rises once, relative to the last commit.
@@ -20,6 +20,7 @@ import argparse
 import sys
 
 from ci.refreshing import (
+    common_goals,
     generated,
     handwritten,
     models,
@@ -103,6 +104,9 @@ def refresh(changes: Changes, options: argparse.Namespace) -> None:
         traces.refresh_long(trace, library)
     step("checking the seeds from which tests search")
     seeds.refresh(changes, library.path)
+    if drawn:
+        step("measuring the shares of the coverage goals")
+        common_goals.refresh(changes, library.path)
     refresh_with_mutants(changes, traces)
     if changes.failures:
         return

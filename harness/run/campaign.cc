@@ -183,13 +183,19 @@ class Campaign {
   }
 
   void AddExpected(const RunSpec& run, const RunResult& done) {
-    if (!done.capabilities.Has(Capability::kInputQueue)) {
+    const uint64_t steps = std::min(done.record.actions, run.steps);
+    const bool is_node = done.capabilities.Has(Capability::kInputQueue);
+    // One assignment selects the node.
+    const bool is_drawn = run.pinned.size() <= (is_node ? 1 : 0);
+    const bool is_sample = is_drawn && steps >= kMeasuredSteps && run.settles &&
+                           !run.depth && !done.cut_short && !done.violation;
+    const auto* const sample = is_sample ? &done.record.milestones : nullptr;
+    if (!is_node) {
       result_.expected.Add(done.setup, done.strategy, done.record.actions,
-                           run.pinned);
-    } else if (run.pinned.size() <= 1) {  // One assignment selects the node.
+                           run.pinned, sample);
+    } else if (is_drawn) {
       result_.expected.AddNode(done.setup, done.coverage.mechanisms,
-                               done.strategy,
-                               std::min(done.record.actions, run.steps));
+                               done.strategy, steps, sample);
     }
   }
 

@@ -206,9 +206,9 @@ std::string FaultModelParagraph(const CampaignResult& result) {
 std::string Verdict(const CampaignReport& report) {
   std::string text;
   for (const Milestone milestone : report.result.missing) {
-    text += fmt::format("{} in {} eligible actions: {}\n",
+    text += fmt::format("{} in enough eligible runs: {}\n",
                         Bad("COVERAGE GOAL NEVER REACHED"),
-                        ActionsFor(milestone), invariants::Name(milestone));
+                        invariants::Name(milestone));
   }
   if (!report.result.nondeterminism.empty()) {
     text += fmt::format("{}: {}\n", Bad("THE SUBJECT IS NOT DETERMINISTIC"),
@@ -292,6 +292,10 @@ void AddGoals(const CampaignReport& report, nlohmann::json& json) {
     json["milestones"][name] = result.milestones.Count(milestone);
     json["could_reach"][name] = {{"actions", actions},
                                  {"enough", ActionsFor(milestone)}};
+    const Expected::Share& share = result.expected.ShareOf(milestone);
+    if (report.counters && share.runs != 0) {
+      json["shares"][name] = {{"runs", share.runs}, {"reached", share.reached}};
+    }
   }
   for (const auto& [name, count] : result.record.coverage.user_goals()) {
     json["milestones"][name] = count;

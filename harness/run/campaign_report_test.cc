@@ -66,7 +66,7 @@ TEST(CampaignReport, EndsWithWhatFellOrWasNeverReached) {
   Campaign campaign;
   campaign.result.missing.push_back(Milestone::kJointLeft);
   EXPECT_TRUE(Says(TextOf(campaign.Report()),
-                   "eligible actions: joint membership left\n"));
+                   "eligible runs: joint membership left\n"));
   campaign.result.violations = 2;
   campaign.result.fallen.push_back({.seed = 8,
                                     .signature = "progress: node #",

@@ -94,27 +94,45 @@ bool Allows(const Setup& setup, std::string_view strategy,
   }
 }
 
+void Expected::Count(Milestone goal, uint64_t actions,
+                     const invariants::Milestones* sample,
+                     const GoalSet& common) {
+  const auto i = static_cast<size_t>(goal);
+  if (sample != nullptr) {
+    ++shares_[i].runs;
+    shares_[i].reached += sample->Count(goal) != 0 ? 1 : 0;
+    if (common[i])
+      actions = std::max(actions, ActionsFor(goal) / kRunsForACommonGoal);
+  }
+  actions_[i] += actions;
+}
+
 void Expected::Add(const Setup& setup, std::string_view strategy,
-                   uint64_t actions, std::span<const std::string> pinned) {
+                   uint64_t actions, std::span<const std::string> pinned,
+                   const invariants::Milestones* sample) {
   if (actions < kActionsOfARun) return;
+  const GoalSet common = CommonGoalsOfTheCore(strategy);
   const bool is_drawn = std::ranges::all_of(pinned, HasKnownEffect);
   for (size_t i = 0; i < actions_.size(); ++i) {
     const auto goal = static_cast<Milestone>(i);
     if ((is_drawn || IsOfEveryCluster(goal)) && Allows(setup, strategy, goal)) {
-      actions_[i] += actions;
+      Count(goal, actions, sample, common);
     }
   }
 }
 
 void Expected::AddNode(const Setup& setup, invariants::Mechanisms mechanisms,
-                       std::string_view strategy, uint64_t steps) {
-  if (steps < kMeasuredNodeSteps || setup.nodes < 3) return;
+                       std::string_view strategy, uint64_t steps,
+                       const invariants::Milestones* sample) {
+  if (steps < kMeasuredSteps || setup.nodes < 3) return;
+  const GoalSet common = CommonGoalsOfTheNode(strategy);
   for (size_t i = 0; i < actions_.size(); ++i) {
     const auto milestone = static_cast<Milestone>(i);
     const uint64_t needed = NodeActionsFor(milestone, strategy);
     if (needed == 0 || !invariants::Applies(milestone, mechanisms)) continue;
     // A longer run has no other options, so it counts for no more.
-    actions_[i] += kMeasuredNodeSteps * ActionsFor(milestone) / needed;
+    Count(milestone, kMeasuredSteps * ActionsFor(milestone) / needed, sample,
+          common);
   }
 }
 

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/run/common_goals.h"
 #include "harness/world/setup.h"
 #include "invariants/goal_needs.h"
 #include "invariants/milestones.h"
@@ -21,7 +22,7 @@ namespace harness {
 uint64_t ActionsFor(invariants::Milestone milestone);
 
 // The rates were measured in runs of this length, with all options drawn.
-inline constexpr uint64_t kMeasuredNodeSteps = 2000;
+inline constexpr uint64_t kMeasuredSteps = 2000;
 
 // Returns the actions of such runs, among those to which `goal` applies, after
 // which it must have been reached. 0: `strategy` reaches it too rarely.
@@ -38,14 +39,18 @@ class Expected {
  public:
   // Of one run. Short ones count for nothing. `pinned` has the settings that
   // were not drawn. With most of them, it counts only for the basic goals.
+  // `sample` is null unless the run is like those that common_goals.h has
+  // measured; then it has the goals that the run has reached.
   void Add(const Setup& setup, std::string_view strategy, uint64_t actions,
-           std::span<const std::string> pinned = {});
+           std::span<const std::string> pinned = {},
+           const invariants::Milestones* sample = nullptr);
   // Of one run of the threaded node that has drawn all its options. `steps` are
   // the actions before the liveness phase.
   void AddNode(const Setup& setup, invariants::Mechanisms mechanisms,
-               std::string_view strategy, uint64_t steps);
-  // Actions of runs that could have reached it. Those of the node count for
-  // less if the node needs more of them than ActionsFor.
+               std::string_view strategy, uint64_t steps,
+               const invariants::Milestones* sample = nullptr);
+  // Actions of runs that could have reached it. They count for more if the goal
+  // is common, and for less if the node needs more of them than ActionsFor.
   uint64_t ActionsOf(invariants::Milestone milestone) const {
     return actions_[static_cast<size_t>(milestone)];
   }
@@ -53,7 +58,20 @@ class Expected {
   std::vector<invariants::Milestone> Missing(
       const invariants::Milestones& reached) const;
 
+  // Of the eligible runs that were added with a sample.
+  struct Share {
+    uint64_t runs = 0;
+    uint64_t reached = 0;
+  };
+  const Share& ShareOf(invariants::Milestone goal) const {
+    return shares_[static_cast<size_t>(goal)];
+  }
+
  private:
+  void Count(invariants::Milestone goal, uint64_t actions,
+             const invariants::Milestones* sample, const GoalSet& common);
+
+  std::array<Share, invariants::kMilestones> shares_{};
   std::array<uint64_t, invariants::kMilestones> actions_{};
 };
 

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <cmath>
 #include <string_view>
 
 #include "invariants/goal_needs.h"
@@ -121,6 +122,30 @@ TEST(Expected, OfTheNodeAsksOnlyWhatAppliesAndWasMeasured) {
   EXPECT_TRUE(misses(rare, chunks, "episodes", 10000, 2000));
   EXPECT_FALSE(misses(rare, chunks, "episodes", 9999, 2000));
   EXPECT_FALSE(misses(rare, chunks, "pct", 10000, 2000));
+}
+
+TEST(Expected, RequiresACommonGoalAfter200RunsThatAreLikeTheMeasuredOnes) {
+  const invariants::Milestones none;
+  const auto misses = [](Milestone goal, int runs, bool is_node,
+                         const invariants::Milestones* sample) {
+    Expected expected;
+    while (runs-- > 0) {
+      is_node ? expected.AddNode({}, ~invariants::Mechanisms{0}, "random", 2000,
+                                 sample)
+              : expected.Add({}, "random", 2000, {}, sample);
+    }
+    return Misses(expected, {}, goal);
+  };
+  for (const bool is_node : {false, true}) {
+    EXPECT_TRUE(misses(Milestone::kLeaderReelected, 200, is_node, &none));
+    EXPECT_FALSE(misses(Milestone::kLeaderReelected, 199, is_node, &none));
+    EXPECT_FALSE(misses(Milestone::kLeaderReelected, 200, is_node, nullptr));
+    EXPECT_FALSE(misses(Milestone::kJointLeftByAnother, 200, is_node, &none));
+  }
+}
+
+TEST(Expected, HasFewFalseAlarmsEvenIfEachShareIsHalfOfTheMeasuredOne) {
+  EXPECT_LT(invariants::kMilestones * std::pow(0.9, kRunsForACommonGoal), 1e-6);
 }
 
 TEST(Expected, DependsOnTheStrategy) {

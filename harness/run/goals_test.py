@@ -255,20 +255,33 @@ class GoalsTest(unittest.TestCase):
             ("identity=off", CHUNK_GOALS | {"ids published"}),
             ("batch_delay=0 burst=20", {"proposals batched"}),
             ("idempotent=0 callback_retries=5", {"proposal forwarded again"}),
-            ("preemption=0 other_calls=0", CALL_GOALS),
+            ("preemption=0 other_calls=0 demands_success=0", CALL_GOALS),
             ("no_proposal_forwarding=all", {"proposal forwarded"}),
             ("workload=eviction", {"repeated command applied once"}),
             ("pre_vote=none", {"pre-vote granted", "pre-vote refused"}),
-            # The goal also counts some leaders that step down after their removal.
-            ("check_quorum=none step_down_on_removal=none",
-             {"leader stepped down by check-quorum"}),
+            ("check_quorum=none", {"leader stepped down by check-quorum"}),
         ):
             with self.subTest(off):
                 words = f"{BUSY_NODE} {off}".replace("--runs=24", "--runs=3")
                 self.assertEqual(goals & applicable(self.report(words)), set())
 
+    def test_a_removed_leader_does_not_count_as_one_that_lost_its_quorum(self):
+        report = self.report("--runs=300 nodes=3 check_quorum=none step_down_on_removal=all")
+        self.assertIn("leader removed", reached(report))
+        self.assertNotIn("leader stepped down by check-quorum", reached(report))
+
+    def test_common_goals_are_required_after_a_few_hundred_runs(self):
+        def required(words):
+            rows = self.report(f"--runs=300 {words}")["could_reach"]
+            return {goal for goal, row in rows.items() if row["actions"] >= row["enough"]}
+
+        self.assertLessEqual({"leader re-elected", "node restarted"}, required(""))
+        self.assertLessEqual({"state captured", "log segment cut"}, required("drive=node"))
+        self.assertEqual(required("--steps=1000"), set())
+        self.assertEqual(required("nodes=3"), set())
+
     def test_starting_a_node_is_no_membership_change(self):
-        report = self.report("--runs=5 --steps=1 drive=node cold_start=1")
+        report = self.report("--runs=5 --steps=1 drive=node cold_start=1 demands_success=0")
         self.assertIn("membership entry applied", report["not_reached"])
 
     def test_the_core_has_none_of_the_nodes_goals(self):

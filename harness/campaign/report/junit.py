@@ -35,10 +35,9 @@ def junit(view):
         add_case(suite, row["name"], "falls", row["state"] != falls.FIXED and row["heading"],
                  "\n".join((row["account"], *replay_of(view, row))),
                  "failure" if row["red"] else "skipped")
-    for name, row in view["milestones"].items():
+    for name in view["milestones"]:
         add_case(suite, name, "milestones", name in view["not_reached"] and
-                 f"coverage goal not reached in {row['actions']:,} eligible "
-                 "actions", tag="failure" if name in view["never"] else "skipped")
+                 "coverage goal not reached", tag="failure" if name in view["never"] else "skipped")
     for name in view["ignored"]:
         add_case(suite, name, "ignored", "ignored or not checked",
                  tag="skipped")

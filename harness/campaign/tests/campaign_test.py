@@ -317,7 +317,7 @@ def test_limits_of_runs_are_kept():
 
 def test_a_milestone_that_is_missed_and_an_engine_that_dies_are_said():
     expect(campaign("fit", "unfit"), 3,
-           "GOAL NOT REACHED: seen_never (expected within 1,000 eligible")
+           "GOAL NOT REACHED: seen_never (in enough eligible runs")
     expect(campaign("deaths", "dies", seconds=4), 1,
            " failed: SIGABRT\n  terminate called: no entry 7")
     # It is known now.
