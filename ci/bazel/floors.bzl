@@ -101,6 +101,7 @@ ROOMS = {
     "harness/compat": ["raft/example/kv_server"],
     "corpus/compat": _DRIVEN + _DURABLE + _HTTP + ["raft/cluster/http/peer", "raft/cluster/node", "raft/cluster/recording", "harness/conformance", "harness/node_sim", "harness/subject/kits/c"],
     "harness/wal": _WORLD + ["harness/durable", "raft/cluster/node"],
+    "harness/member": _WORLD + ["harness/backends/node", "harness/wal", "raft/cluster/state_machine", "raft/cluster/node"],
     "harness/interop": _STORED + _DURABLE + ["harness/flags"],
     "harness/raftproof_server": _ACTION + ["harness/backends/server", "harness/node_sim"],
     "harness/print_settings": _ACTION + ["harness/backends/node", "harness/backends/server"],
@@ -109,7 +110,7 @@ ROOMS = {
     "harness/raftproof": _TESTED + ["harness/backends/node", "harness/backends/subject", "harness/node_sim", "harness/view", "harness/launcher", "harness/raftproof_tools"],
 }
 
-BACKEND_USERS = ["harness/print_settings", "harness/raftproof", "harness/raftproof_server", "harness/backends/server", "harness/node_sim", "harness/conformance", "harness/scenario", "harness/subject"]
+BACKEND_USERS = ["harness/print_settings", "harness/raftproof", "harness/raftproof_server", "harness/backends/server", "harness/node_sim", "harness/conformance", "harness/member", "harness/scenario", "harness/subject"]
 
 # A header that only some files may name, although the floors would allow more:
 # the beginnings of those files' paths. Tests and benches may name it anywhere

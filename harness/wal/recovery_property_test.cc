@@ -1,33 +1,29 @@
 // Damages 1 to 3 files of a cluster's members, and follows "Forcing a new
-// cluster" in docs/operations.md, with crashes. test_member.h knows the answer.
+// cluster" in docs/operations.md, with crashes. damaged_member.h knows the
+// answer.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
 #include <cstdlib>
-#include <functional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "harness/wal/damaged_member.h"
 #include "harness/wal/log_cut.h"
 #include "harness/wal/log_report.h"
-#include "harness/wal/test_member.h"
 #include "raft/cluster/node/identity_file.h"
 #include "raft/cluster/node/recovery.h"
 #include "raft/durable/disk_storage/start_disk.h"
-#include "raft/durable/file_system/paths.h"
 
 namespace harness {
 namespace {
 
 using raft::Result;
 using raft::durable::DiskOptions;
-using raft::durable::Join;
-
-constexpr raft::Term kBound = 40;  // Above the terms of a first log.
 
 class Concatenation : public raft::StateMachine {
  public:
@@ -51,158 +47,6 @@ class Concatenation : public raft::StateMachine {
   std::string text_;
 };
 
-DiskOptions DiskIn(const std::string& home, const char* log = "log") {
-  return {.log_directory = Join(home, log),
-          .snapshot_directory = Join(home, "snap"),
-          .log = {.segment_bytes = 600, .number = 77}};
-}
-
-raft::EntryId LastOf(const Terms& terms) {
-  return {terms.empty() ? 0 : terms.back(), terms.size()};
-}
-
-bool IsBefore(raft::EntryId a, raft::EntryId b) {
-  return std::pair(a.term, a.index) < std::pair(b.term, b.index);
-}
-
-// Kills the process, and may cut the power.
-void Interrupt(SimFileSystem& files, Random& random) {
-  files.ClearFault();
-  if (random.Below(3) == 0) return files.Kill();
-  std::vector<uint32_t> ways = files.CrashChoices();
-  for (uint32_t& way : ways) way = static_cast<uint32_t>(random.Below(way));
-  files.Crash(ways);
-}
-
-std::string_view WithoutFinalZeros(std::string_view bytes) {
-  return bytes.substr(0, bytes.find_last_not_of('\0') + 1);
-}
-
-void DamageFile(SimFileSystem& files, const std::string& path, Random& random) {
-  std::string bytes = files.Bytes(path);
-  const size_t used = WithoutFinalZeros(bytes).size();
-  const uint64_t kind = used == 0 ? 0 : random.Below(7);
-  const size_t at = random.Below(std::max<size_t>(used, 1));
-  if (kind == 1) bytes.resize(at);
-  if (kind == 2) {
-    const size_t zeros = std::min(used - at, size_t{4} << random.Below(7));
-    bytes.replace(at, zeros, zeros, '\0');
-  }
-  if (kind > 2)
-    bytes[at] = static_cast<char>(bytes[at] ^ (1 << random.Below(8)));
-  if (kind == 0) {
-    files.Discard(path);
-  } else {
-    raft::durable::ReplaceFile(files, path, bytes).value();
-  }
-  files.Crash(files.SeenChoices());
-}
-
-class Member {
- public:
-  Member(raft::NodeId id, Terms committed, Random& random)
-      : id_(id), committed_(std::move(committed)), random_(random) {
-    files_.MakeDirectory("member").value();
-    raft::durable::DiskStorage::Create(files_, disk_, {}).value().Abandon();
-    raft::IdentityRecord record = {.directory = id, .term_bound = kBound};
-    record.registry.directories[id] = {id, 1};
-    record.voters = {1, {1, 2, 3}};
-    SaveIdentity(record);
-    logs_.emplace_back(files_, disk_, committed_, 0, random_);
-  }
-
-  // Any file of any of its logs, or the identity.
-  void Damage() {
-    std::vector<std::string> paths;
-    for (const WrittenLog& log : logs_)
-      std::ranges::copy(log.Paths(files_), std::back_inserter(paths));
-    if (HasIdentity()) paths.push_back(identity_);
-    if (!paths.empty())
-      DamageFile(files_, paths[random_.Below(paths.size())], random_);
-  }
-
-  // A leader may then begin or finish the refill.
-  void RepairIfPossible() {
-    const auto repair = [&] {
-      return raft::RepairMember(files_, disk_, id_, /*random=*/5);
-    };
-    if (!raft::durable::DiskStorage::Verify(files_, disk_)) {
-      files_.SetFault({.nth = 1 + random_.Below(200), .lasting = true});
-      (void)repair();
-      Interrupt(files_, random_);
-    }
-    const Result<raft::Repair> done = repair();
-    if (!done || done->set_aside.empty() || done->set_aside == set_aside_)
-      return;
-    logs_.back().MoveTo(set_aside_ = done->set_aside);
-    raft::IdentityRecord record = Identity();
-    const bool is_refilled = random_.Below(4) == 0;
-    logs_.emplace_back(files_, disk_, committed_,
-                       is_refilled ? record.term_floor + 1 : 0, random_);
-    if (!is_refilled) return;
-    record.refilled = record.term_floor;
-    SaveIdentity(record);
-    obsolete_ = logs_.size() - 1;
-  }
-
-  // Of the logs that count, those that no other one surely exceeds.
-  std::set<Terms> Recoverable() {
-    std::set<Terms> all;
-    raft::EntryId sure;
-    for (size_t i = HasIdentity() ? obsolete_ : 0; i < logs_.size(); ++i) {
-      std::set<Terms> logs = logs_[i].Recoverable(files_);
-      const Terms& least = *std::ranges::min_element(logs, IsBefore, LastOf);
-      sure = std::max(sure, LastOf(least), IsBefore);
-      all.merge(logs);
-    }
-    std::erase_if(all, [&](auto& log) { return IsBefore(LastOf(log), sure); });
-    return all;
-  }
-
-  bool HasHad(const std::string& state) const {
-    return StateAfter(committed_).starts_with(state) ||
-           std::ranges::any_of(logs_, [&](const WrittenLog& log) {
-             return std::ranges::any_of(log.history(), [&](const Terms& terms) {
-               return StateAfter(terms).starts_with(state);
-             });
-           });
-  }
-
-  // The contents of the snapshots, and of the segments with later entries.
-  std::vector<std::string> FilesAbove(raft::Index index) {
-    std::vector<std::string> contents;
-    for (const WrittenLog& log : logs_) {
-      for (const std::string& path : log.Paths(files_)) {
-        if (path.ends_with(".snap") || log.SegmentsAbove(index).contains(path))
-          contents.push_back(files_.Bytes(path));
-      }
-    }
-    return contents;
-  }
-
-  SimFileSystem& files() { return files_; }
-
- private:
-  raft::IdentityRecord Identity() {
-    return raft::ReadIdentityRecord(files_, disk_.snapshot_directory).value();
-  }
-  bool HasIdentity() { return Identity() != raft::IdentityRecord(); }
-  void SaveIdentity(const raft::IdentityRecord& record) {
-    raft::durable::ReplaceFile(files_, identity_, EncodeIdentityRecord(record))
-        .value();
-  }
-
-  const raft::NodeId id_;
-  const Terms committed_;
-  Random& random_;
-  const DiskOptions disk_ = DiskIn("member");
-  const std::string identity_ = raft::IdentityPath(disk_.snapshot_directory);
-  SimFileSystem files_;
-  std::vector<WrittenLog> logs_;  // The member's own is the last.
-  size_t obsolete_ = 0;           // So many date from before a refill.
-  std::string set_aside_;
-};
-
 Result<raft::LoadedState> Force(SimFileSystem& files, const DiskOptions& disk) {
   Concatenation machine;
   return raft::ForceNewCluster(
@@ -222,39 +66,6 @@ std::string StateAtStart(SimFileSystem files, const DiskOptions& disk) {
   return state ? machine.Query("") : std::string(state.error().Text());
 }
 
-void CollectFiles(SimFileSystem& files, const std::string& path,
-                  std::vector<std::string>& contents) {
-  const auto names = files.List(path);
-  if (!names) return contents.push_back(files.Bytes(path));
-  for (const std::string& name : *names)
-    CollectFiles(files, Join(path, name), contents);
-}
-
-// A force that keeps the log in place appends to its last segment. It first
-// moves a torn tail to a file of its own, so `used` may be in 2 parts.
-bool IsKept(std::string_view used, const std::vector<std::string>& after) {
-  const auto begins_a_file = [&](std::string_view part) {
-    return std::ranges::any_of(
-        after, [&](const std::string& kept) { return kept.starts_with(part); });
-  };
-  return begins_a_file(used) ||
-         std::ranges::any_of(after, [&](const std::string& kept) {
-           const std::string_view torn = WithoutFinalZeros(kept);
-           return used.ends_with(torn) &&
-                  begins_a_file(used.substr(0, used.size() - torn.size()));
-         });
-}
-
-void ExpectNothingDeleted(SimFileSystem& files,
-                          const std::vector<std::string>& before) {
-  std::vector<std::string> after;
-  CollectFiles(files, "member", after);
-  for (const std::string& bytes : before) {
-    EXPECT_TRUE(IsKept(WithoutFinalZeros(bytes), after))
-        << "a file with unused data was deleted";
-  }
-}
-
 struct Tally {
   int forces = 0;
   int set_aside = 0;
@@ -266,14 +77,12 @@ struct Tally {
 class Trial {
  public:
   Trial(uint64_t seed, Tally& tally) : random_(seed), tally_(tally) {
-    Terms committed = {2};
-    while (committed.size() < 40)
-      committed.push_back(committed.back() + (random_.Below(6) == 0 ? 2 : 0));
+    const Terms committed = DrawCommittedTerms(random_);
     members_.reserve(3);
     for (raft::NodeId id = 1 + random_.Below(3); id > 0; --id)
       members_.emplace_back(id, committed, random_);
     for (uint64_t files = 1 + random_.Below(3); files > 0; --files) {
-      Member& member = members_[random_.Below(members_.size())];
+      DamagedMember& member = members_[random_.Below(members_.size())];
       member.Damage();
       if (random_.Below(3) == 0) member.RepairIfPossible();
     }
@@ -281,8 +90,8 @@ class Trial {
 
   void Run(bool crashes_everywhere) {
     std::vector<LogReport> reports;
-    std::vector<Member*> reported;
-    for (Member& member : members_) {
+    std::vector<DamagedMember*> reported;
+    for (DamagedMember& member : members_) {
       const Result<LogReport> report = ReportOn(member.files(), "member", "");
       const raft::EntryId last =
           report ? LastRecoverable(*report) : raft::EntryId();
@@ -301,14 +110,15 @@ class Trial {
     for (const LogReport& other : reports)
       ASSERT_FALSE(IsBefore(last, LastRecoverable(other)));
     if (last.index == 0) return;
-    Member& member = *reported[static_cast<size_t>(&best - reports.data())];
+    DamagedMember& member =
+        *reported[static_cast<size_t>(&best - reports.data())];
     CheckCuts(member, last);
     if (raft::HasMemberLog(member.files(), DiskIn("member")).value())
       CheckForces(member, last, crashes_everywhere);
   }
 
  private:
-  static std::set<std::string> LogsEndingAt(Member& member,
+  static std::set<std::string> LogsEndingAt(DamagedMember& member,
                                             raft::EntryId last) {
     std::set<std::string> states;
     for (const Terms& log : member.Recoverable())
@@ -317,7 +127,7 @@ class Trial {
   }
 
   // An earlier entry may lie in a gap, and then the cut is refused.
-  void CheckCuts(Member& member, raft::EntryId last) {
+  void CheckCuts(DamagedMember& member, raft::EntryId last) {
     for (const raft::Index after :
          {last.index, 1 + random_.Below(last.index)}) {
       SimFileSystem files = member.files();
@@ -335,7 +145,7 @@ class Trial {
     }
   }
 
-  void CheckForces(Member& member, raft::EntryId last, bool everywhere) {
+  void CheckForces(DamagedMember& member, raft::EntryId last, bool everywhere) {
     const std::set<std::string> states = LogsEndingAt(member, last);
     const std::vector<std::string> unused = member.FilesAbove(last.index + 1);
     const DiskOptions disk = DiskIn("member");
@@ -343,7 +153,8 @@ class Trial {
       const auto forced = Force(files, disk);
       ASSERT_TRUE(forced) << forced.error().Text();
       Interrupt(files, random_);
-      ExpectNothingDeleted(files, unused);
+      EXPECT_TRUE(AreAllKept(unused, files, "member"))
+          << "a file with unused data was deleted";
       const std::string state = StateAtStart(files, disk);
       EXPECT_TRUE(states.contains(state)) << "the new cluster has " << state;
       const auto report = ReportOn(files, "member", "");
@@ -370,7 +181,7 @@ class Trial {
 
   Random random_;
   Tally& tally_;
-  std::vector<Member> members_;
+  std::vector<DamagedMember> members_;
 };
 
 TEST(RecoveryProperty, AllThatIsRecoverableSurvives) {

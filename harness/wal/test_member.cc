@@ -139,18 +139,15 @@ WrittenLog::WrittenLog(SimFileSystem& files, raft::durable::DiskOptions disk,
     writer.Step(random);
   if (last_term != 0) writer.AppendOfTerm(last_term, 1);
   writer.Finish(random);
-  ReadRecords(files, committed);
+  for (Record& record : ReadRecords(files))
+    Replay(std::move(record), committed);
 
   // A compaction keeps 2 snapshots, and the segments from the older one on.
   const std::string& directory = disk_.snapshot_directory;
   auto ends = raft::durable::ListSnapshots(files, directory).value().snapshots;
   for (; ends.size() > 2; ends.pop_back())
     raft::durable::RemoveSnapshot(files, directory, ends.back()).value();
-  for (const raft::EntryId& end : ends) {
-    const std::string name = raft::durable::SnapshotFileName(end);
-    snapshots_[name] = PrefixOf(committed, end.index);
-    bytes_[name] = files.Bytes(Join(directory, name));
-  }
+  ReadSnapshots(files, committed);
   const auto segments =
       raft::wal::ReadDirectory(files, disk_.log_directory).value().segments;
   const Index oldest = ends.size() == 2 ? ends.back().index : 0;
@@ -159,10 +156,43 @@ WrittenLog::WrittenLog(SimFileSystem& files, raft::durable::DiskOptions disk,
   files.Crash(files.SeenChoices());
 }
 
-void WrittenLog::ReadRecords(SimFileSystem& files, const Terms& committed) {
+WrittenLog::WrittenLog(SimFileSystem& files, raft::durable::DiskOptions disk)
+    : disk_(std::move(disk)) {
+  Terms terms;
+  const auto note = [&](Index index, Term term) {
+    terms.resize(std::max<size_t>(terms.size(), index));
+    if (index != 0) terms[index - 1] = term;
+  };
+  std::vector<Record> records = ReadRecords(files);
+  for (const Record& record : records) {
+    if (const auto* const entry = std::get_if<raft::Entry>(&record.content))
+      note(entry->index, entry->term);
+    if (const auto* const end = std::get_if<SnapshotRecord>(&record.content))
+      note(end->index, end->term);
+  }
+  const auto names =
+      raft::durable::ListSnapshots(files, disk_.snapshot_directory).value();
+  for (const raft::EntryId& end : names.snapshots) note(end.index, end.term);
+  for (Record& record : records) Replay(std::move(record), terms);
+  ReadSnapshots(files, terms);
+}
+
+void WrittenLog::ReadSnapshots(SimFileSystem& files, const Terms& committed) {
+  const std::string& directory = disk_.snapshot_directory;
+  const auto names = raft::durable::ListSnapshots(files, directory).value();
+  for (const raft::EntryId& end : names.snapshots) {
+    const std::string name = raft::durable::SnapshotFileName(end);
+    snapshots_[name] = PrefixOf(committed, end.index);
+    bytes_[name] = files.Bytes(Join(directory, name));
+  }
+}
+
+std::vector<WrittenLog::Record> WrittenLog::ReadRecords(SimFileSystem& files) {
+  std::vector<Record> records;
   const std::vector<std::string> names =
       files.List(disk_.log_directory).value();
   for (const std::string& name : names) {
+    if (name == raft::durable::kLostAndFound) continue;
     const std::string& bytes = bytes_[name] =
         files.Bytes(Join(disk_.log_directory, name));
     const auto segment = raft::wal::ParseSegmentName(name);
@@ -172,25 +202,27 @@ void WrittenLog::ReadRecords(SimFileSystem& files, const Terms& committed) {
       const std::string_view data = read->record.data.value_or(
           std::string_view(bytes).substr(read->begin, 0));
       const auto at = static_cast<uint64_t>(data.data() - bytes.data());
-      Replay({name,
-              reader.records() - 1,
-              read->begin,
-              read->end,
-              at,
-              at + data.size(),
-              read->content,
-              {}},
-             committed);
+      records.push_back({name,
+                         reader.records() - 1,
+                         read->begin,
+                         read->end,
+                         at,
+                         at + data.size(),
+                         read->content,
+                         {}});
     }
   }
+  return records;
 }
 
 void WrittenLog::Replay(Record record, const Terms& committed) {
   Terms log = history_.empty() ? Terms() : history_.back();
   if (!records_.empty()) record.writers = records_.back().writers;
   if (const auto* const entry = std::get_if<raft::Entry>(&record.content)) {
+    if (log.size() + 1 < entry->index)  // The earlier segments are gone.
+      log = PrefixOf(committed, entry->index);
     log.resize(entry->index);
-    record.writers.resize(entry->index);
+    record.writers.resize(entry->index, kNoWriter);
     log.back() = entry->term;
     record.writers.back() = records_.size();
   }

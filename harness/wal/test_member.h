@@ -31,6 +31,9 @@ class WrittenLog {
   // `last_term` is 0, it ends with an entry of that term.
   WrittenLog(SimFileSystem& files, raft::durable::DiskOptions disk,
              const Terms& committed, raft::Term last_term, Random& random);
+  // Reads the undamaged log in `disk`, in which no entry was overwritten. Of
+  // the compacted entries, only those that end a snapshot get their terms.
+  WrittenLog(SimFileSystem& files, raft::durable::DiskOptions disk);
 
   // Its files have moved there.
   void MoveTo(const std::string& directory);
@@ -63,7 +66,8 @@ class WrittenLog {
     size_t last = 0;
   };
 
-  void ReadRecords(SimFileSystem& files, const Terms& committed);
+  std::vector<Record> ReadRecords(SimFileSystem& files);
+  void ReadSnapshots(SimFileSystem& files, const Terms& committed);
   void Replay(Record record, const Terms& committed);
   Harm HarmOf(SimFileSystem& files, const Record& record) const;
   std::vector<Run> Runs(SimFileSystem& files, bool has_marks) const;
