@@ -217,8 +217,8 @@ TIERS = {"nightly": {
     "threads": Part(once("ci/run_module.sh", "ci.checks.threaded_go_test"),
                     "the kit for threaded Go; needs micromamba"),
     "properties": Part(
-        timed("ci/run_module.sh", "ci.checks.properties", "--for"),
-        "every RapidCheck property of the tests, with fresh seeds", 30),
+        timed("ci/campaign", "--engines", "properties,harness_properties", "--for"),
+        "every RapidCheck property of the tests, with fresh seeds", 30, output="out/campaign"),
     "statistics": Part(lambda _: test("statistics", *STATISTICS),
                        "the tests' statistics over many seeds"),
     "verdicts": Part(lambda _: test("all-cells", "//harness:entry_points_test"),

@@ -81,7 +81,7 @@ def look_at_known(store, program, engines, say):
             continue
         fell = status is Status.FAILS
         build = program.build_for(*store.exhibits(name))
-        if record["kind"] == "input":
+        if record["kind"] != "schedule":
             build = falls.who_asks(record, engines).build
         now = round(time.time(), 3)
         record = store.add_fall(falls.replayed(record, build, now, True) if fell

@@ -26,21 +26,22 @@ def require_checkout(what):
 
 
 def built(config, *targets):
-    """Builds the targets. Returns their programs. Raises Refused."""
+    """Builds the targets. Returns their programs. `config` is an option for Bazel,
+    or empty. Raises Refused."""
     require_checkout(f"building {' '.join(targets)}")
-    job = ("--fuzz" if config != "--config=opt" else
+    job = ("--fuzz" if config not in ("", "--config=opt") else
            "--campaign" if all(one.endswith("raftproof") for one in targets)
            else "--build")
     if subprocess.run((ROOT / "ci/setup", job)).returncode:
         raise Refused("ci/setup could not install the build dependencies")
     paths = programs(config, *targets)
     if not all(path.exists() for path in paths):
-        print(f"building with {config}; the first build takes minutes ...",
+        print(f"building {f'with {config}' if config else 'the tests'}; the first build takes minutes ...",
               file=sys.stderr, flush=True)
     # How far it is, and what is wrong, but not what it is about to do.
     quiet = ("--ui_event_filters=-info", "--show_result=0",
              "--noshow_loading_progress")
-    if subprocess.run(("bazel", "build", config, *quiet, *targets),
+    if subprocess.run(("bazel", "build", *config.split(), *quiet, *targets),
                       cwd=ROOT).returncode:
         raise Refused(f"the build of {' '.join(targets)} failed")
     return paths
@@ -48,7 +49,7 @@ def built(config, *targets):
 
 def programs(config, *targets):
     """Where they are, built or not."""
-    done = subprocess.run(("bazel", "info", config, "bazel-bin"), cwd=ROOT,
+    done = subprocess.run(("bazel", "info", *config.split(), "bazel-bin"), cwd=ROOT,
                           text=True, stdout=subprocess.PIPE,
                           stderr=subprocess.DEVNULL)
     folder = pathlib.Path(done.stdout.strip())

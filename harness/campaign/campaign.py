@@ -214,9 +214,8 @@ class Campaign:
         self.store.add_settings(outcome.settings)
         names, news = self.keep_falls(ended.engine, outcome.falls, outcome.actions)
         self.actions_on[ended.engine.backend] += outcome.actions
-        if ended.engine.target:
-            outcome.ineffective = dict.fromkeys(self.plan.settings,
-                                                "a fuzz target draws its own settings")
+        if what := "a fuzz target" if ended.engine.target else ended.engine.programs and "a property":
+            outcome.ineffective = dict.fromkeys(self.plan.settings, f"{what} draws its own settings")
         runs_ended = collections.Counter()
         for name, violation in zip(names, outcome.falls):
             if violation.kind == "schedule":

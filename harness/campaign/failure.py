@@ -85,8 +85,8 @@ def trace_command(store: Store, name: str, record: Record) -> str:
 
 
 def command(store: Store, name: str, record: Record) -> str:
-    """Shows the violation again. An engine's death leaves nothing to replay."""
-    if record["kind"] == "died" and "_fuzz" not in falls.sample(record)["engine"]:
+    """Shows the violation again. An engine's death and a property leave nothing to replay."""
+    if record["kind"] in ("died", "property") and "_fuzz" not in falls.sample(record)["engine"]:
         return first_run(store, record)
     return trace_command(store, name, record)
 

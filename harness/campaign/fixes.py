@@ -49,6 +49,9 @@ def status_of(store: Store, program: Any, engines: Record, name: str, record: Re
     target = falls.who_asks(record, engines)
     signature = record["signature"]
     found = {Status.UNAVAILABLE}
+    if record["kind"] == "property" and target:
+        fails = target.fails_again(falls.sample(record)["command"])
+        return Status.FAILS if fails else Status.UNAVAILABLE if fails is None else Status.PASSES
     for path in (paths := store.exhibits(name)):
         if record["kind"] == "schedule":
             found.add(replay(program, path, signature))

@@ -22,6 +22,8 @@ def engine(kind, row):
     line = f"  {kind:<16} {count(row['runs'], 'run'):>18}"
     if "fuzz" in kind:
         return f"{line}, after {count(row['replays'], 'replay')} of the corpus"
+    if kind in work.PROPERTIES:
+        return line
     line += f" {short(row['actions']):>8} actions {work.rate(row['actions'], row['seconds']):>7}/s"
     return line + (f", {count(row['calls'], 'run')} of calls alone" if row["calls"] else "")
 
@@ -89,8 +91,7 @@ def result(run, verdict, failed):
     """Yields what decides the exit code, the gravest last."""
     for gap in goals.LeftOut([run]).required():
         yield (f"{colours.bad('COVERAGE GOAL NOT REACHED')}: {gap.goal} "
-               f"(expected within {gap.enough:,} eligible actions of the "
-               f"{gap.backend})")
+               f"(in enough eligible runs of the {gap.backend})")
     yield from (text for name, text in failed.items() if name not in verdict.failing)
     if run["how"] == runs.INTERRUPTED:
         yield f"{colours.bad('INTERRUPTED')}: the campaign stopped early"

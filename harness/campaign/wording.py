@@ -58,6 +58,8 @@ def headline(record: dict[str, Any]) -> str:
     subject, evidence = record["signature"].split(":")[0], sample["evidence"]
     if record["kind"] == "died":
         line = f"engine {sample['engine']} failed: {engine_error(evidence)}"
+    elif record["kind"] == "property":
+        line = f"the property {subject} does not hold"
     elif record["kind"] == "input":
         line = f"{subject}: {fuzz_error(evidence)}"
     else:

@@ -10,6 +10,7 @@ from harness.support.formatting import short
 Record = dict[str, Any]
 # In the order in which they are listed, between the strategies and the fuzz targets.
 SINGLE = ("mixed", "guided", "node", "server", "rapidcheck", "explore")
+PROPERTIES = ("properties", "harness_properties")
 # The coverage goals that describe what a user's code went through.
 EVENTS = {"write acknowledged": "Writes acknowledged", "read answered": "Reads answered",
           "snapshot installed": "Snapshots installed",
@@ -35,14 +36,17 @@ def engines_of(night: list[Record]) -> dict[str, Record]:
 
 
 def kinds_of(names: Iterable[str]) -> dict[str, list[str]]:
-    """Groups engines: the strategies are one kind, and so are the fuzz targets."""
+    """Groups engines: the strategies are one kind, and so are the fuzz targets with the properties."""
     def several(group: list[str], noun: str) -> dict[str, list[str]]:
         return {group[0] if len(group) == 1 else f"{len(group)} {noun}": group} if group else {}
 
     names = list(names)
     fuzzers = [name for name in names if "_fuzz" in name]
-    return (several([name for name in names if name not in (*SINGLE, *fuzzers)], "strategies") |
-            {name: [name] for name in SINGLE if name in names} | several(fuzzers, "fuzz targets"))
+    properties = [name for name in names if name in PROPERTIES]
+    rest = ({"fuzz, properties": fuzzers + properties} if fuzzers and properties else
+            several(fuzzers, "fuzz targets") | {name: [name] for name in properties})
+    return (several([name for name in names if name not in (*SINGLE, *fuzzers, *properties)], "strategies") |
+            {name: [name] for name in SINGLE if name in names} | rest)
 
 
 def rate(done: float, seconds: float) -> str:

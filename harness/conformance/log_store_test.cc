@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <rapidcheck.h>
+#include <rapidcheck/gtest.h>
 
 #include <cstdlib>
 #include <memory>
@@ -49,6 +51,16 @@ TEST(LogSuite, DiskLogConforms) {
     EXPECT_THAT(result.not_checked, ElementsAre());
     EXPECT_THAT(result.notices, ElementsAre());
   }
+}
+
+// The engine `properties` of a campaign gives it fresh seeds.
+RC_GTEST_PROP(LogSuite, DiskLogConformsFromAnySeed, ()) {
+  const auto seed = *rc::gen::noShrink(
+      rc::gen::resize(rc::kNominalSize, rc::gen::arbitrary<uint32_t>()));
+  const uint64_t cache_bytes = *rc::gen::element(100, 1 << 20);
+  const auto result =
+      CheckLogStore(DiskLogWithCache(cache_bytes), {.seed = seed, .runs = 1});
+  RC_ASSERT(result.failures == std::vector<std::string>());
 }
 
 TEST(LogSuite, DiskLogNeedsItsInitialMembersToStoreThemAtomically) {

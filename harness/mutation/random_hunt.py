@@ -91,7 +91,9 @@ class Builds:
         packages = {unit_tests.package_of(source): source for source in sources}
         self.test_labels = {package: unit_tests.tests_of(source) for package, source in packages.items()}
         # Also without their stage: only they compile the files that no engine links.
-        self.tests = Build((label for each in self.test_labels.values() for label in each), "", folder)
+        self.properties = {name: self.rows[name].test_labels() for name in self.engines if self.rows[name].runs_tests}
+        self.tests = Build((label for each in (*self.test_labels.values(), *self.properties.values())
+                            for label in each), "", folder)
 
     def all(self) -> list[Build]:
         return [self.tests, self.simulators, *self.fuzzers.values()]
@@ -100,6 +102,8 @@ class Builds:
         def links(name: str) -> bool:
             if name in self.fuzzers:
                 return self.fuzzers[name].has(self.rows[name].label, source)
+            if name in self.properties:
+                return any(self.tests.has(label, source) for label in self.properties[name])
             return self.simulators.has(SERVERS if name == SERVER else FOR_CAMPAIGNS, source)
 
         found = list(filter(links, self.engines))
@@ -119,11 +123,15 @@ class Builds:
             linked = build.switched(texts, (self.rows[name].label for name in names))
             fuzzers |= {name: linked[self.rows[name].label] for name in names}
         labels = set().union(*tests_of.values())
+        properties = {label for each in self.properties.values() for label in each
+                      if any(self.tests.has(label, path) for path in paths.values())}
+        tests = self.tests.switched(texts, labels | properties) if labels | properties else {}
         return stages.Programs(
             self.simulators.switched(texts, self.simulators.labels)[FOR_CAMPAIGNS], dict(sorted(fuzzers.items())),
-            unit_tests.TestSearch(self.tests.switched(texts, labels) if labels else {},
-                                  self.tests.relinker.plan.programs),
-            [name for name in self.engines if name not in self.fuzzers], engines_of, tests_of)
+            unit_tests.TestSearch(tests, self.tests.relinker.plan.programs),
+            [name for name in self.engines if not self.rows[name].has_programs], engines_of, tests_of,
+            {name: {label: tests[label] for label in each if label in properties}
+             for name, each in self.properties.items() if name in reached})
 
 
 def summary(results: Sequence[Result], skipped: int, seed: int) -> str:

@@ -1,6 +1,7 @@
 """The mode `coverage`: what each engine reaches of the library's code."""
 
 import argparse
+import collections
 import dataclasses
 import os
 import pathlib
@@ -10,11 +11,13 @@ import time
 
 from harness.campaign import build, called, coverage, program, seeds
 from harness.campaign.commands.options import add_store, names
-from harness.campaign.engines import table
+from harness.campaign.engines import declared_properties, table
+from harness.campaign.engines.declared_properties import LIBRARY as PROPERTIES
 from harness.campaign.engines.engine import Budget
 from harness.campaign.engines.fuzzers import CorpusReplay
 from harness.campaign.engines.models import EXPLORE, Explorer
 from harness.campaign.engines.strategies import SERVER
+from harness.campaign.engines.unit_properties import EachPropertyOnce
 from harness.campaign.slices import Slice
 from harness.campaign.store import Refused, Store
 from harness.campaign.subject import claim
@@ -26,8 +29,8 @@ SECONDS = 10
 DESCRIPTION = """Measures which functions, lines and branches of the library
 and of kv_server each engine covers, and the share of the mutation sites on those
 lines. Builds instrumented programs, runs each engine of the simulator for a
-short time, and replays the corpus of each fuzz target. `pr`
-uses the result to choose engines, and `report` lists the uncovered code."""
+short time, runs each property once, and replays the corpus of each fuzz target.
+`pr` uses the result to choose engines, and `report` lists the uncovered code."""
 EXIT_CODES = """Exit codes: 0 success, 2 bad usage or a failed build, 3 an engine
 failed or wrote no coverage data."""
 
@@ -53,14 +56,20 @@ def engines_of(store, chosen):
     labels = {name: fuzzers[name].label
               for name in table.members(fuzzers, table.FUZZ)
               if not chosen or {name, *fuzzers[name].groups} & set(chosen)}
+    tests = declared_properties.labels_of(PROPERTIES) if not chosen or PROPERTIES in chosen else []
     raftproof, servers, *binaries = build.built(
-        CONFIG, build.RAFTPROOF, build.SERVER_SIMULATION, *labels.values())
+        CONFIG, build.RAFTPROOF, build.SERVER_SIMULATION, *labels.values(), *tests)
     context = table.Context(program.Program(raftproof), store)
+    # A profile belongs to one program, which the tests of a package share.
+    by_program = collections.defaultdict(dict)
+    for label, path in zip(tests, binaries[len(labels):]):
+        by_program[path.resolve()][label] = path
     rows = table.rows(context.program)
     rows[EXPLORE] = dataclasses.replace(rows[EXPLORE], factory=lambda *_: Explorer(None, context.program))
     return [*((rows[name].make(context), servers if name == SERVER else raftproof)
-              for name in table.distinct(rows) if not rows[name].label
+              for name in table.distinct(rows) if not rows[name].has_programs
               and (not chosen or {name, *rows[name].groups} & set(chosen))),
+            *((EachPropertyOnce(PROPERTIES, programs), binary) for binary, programs in by_program.items()),
             *((CorpusReplay(name, binary, store, None), binary)
               for name, binary in zip(labels, binaries))]
 

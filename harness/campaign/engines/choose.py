@@ -41,8 +41,8 @@ def wants_all(options: argparse.Namespace) -> bool:
 
 def announce_build(options: argparse.Namespace, say: Say) -> None:
     if builds_everything(options):
-        say("A campaign of 10 minutes or more first builds the server simulation and the "
-            "fuzz targets. That takes minutes, which do not count against --for.")
+        say("A campaign of 10 minutes or more first builds the server simulation, the "
+            "properties and the fuzz targets. That takes minutes, which do not count against --for.")
 
 
 def context_of(store, program, options, run_options):
@@ -82,9 +82,9 @@ def possible(rows: table.Table, names: Iterable[str], context: table.Context, sa
 
 
 def usual_names(rows: table.Table, context: table.Context, is_long: bool, say: Say) -> list[str]:
-    """The engines of a campaign without --engines, apart from the fuzz targets."""
+    """The engines of a campaign without --engines, apart from those with their own programs."""
     names = [name for name in table.offered(rows, context.program)
-             if not rows[name].label and (is_long or rows[name].use is Use.ALWAYS)]
+             if not rows[name].has_programs and (is_long or rows[name].use is Use.ALWAYS)]
     if unshared := only_for_run(context.run_options):
         for name in (EXPLORE,) if is_long else (EXPLORE, RAPIDCHECK):
             say(f"not running the engine {name}: it does not take {', '.join(unshared)}")

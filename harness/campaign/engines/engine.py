@@ -130,7 +130,8 @@ class Outcome:
 class Engine:
     name = ""
     target = None       # The fuzz target that it runs (targets.target_of).
-    build = None        # Of a program that is not raftproof.
+    build: Any = None   # Of a program that is not raftproof.
+    programs = {}       # The unit tests that it runs, by their labels.
     environment = {}    # More than the campaign's own.
     cwd = ""            # Of its process; empty: the folder of the slice.
     floor_only = False  # It gets no more of the time than its floor.

@@ -8,7 +8,13 @@ import enum
 import pathlib
 from collections.abc import Callable, Iterable, Mapping, Sequence
 
-from harness.campaign.engines import afl, properties, targets
+from harness.campaign import build as builds
+from harness.campaign.engines import (
+    afl,
+    declared_properties,
+    properties,
+    targets,
+)
 from harness.campaign.engines.engine import Engine
 from harness.campaign.engines.fuzzers import Fuzzer
 from harness.campaign.engines.models import EXPLORE, Explorer, stored_models
@@ -24,6 +30,7 @@ from harness.campaign.engines.strategies import (
     can_guide,
     strategies_of,
 )
+from harness.campaign.engines.unit_properties import UnitProperties
 from harness.campaign.program import Program
 from harness.campaign.store import Store
 from harness.support.installation import HAS_CHECKOUT, needs_checkout
@@ -54,7 +61,7 @@ class Context:
     store: Store | None = None
     run_options: Sequence[str] = ()  # For `raftproof run`.
     fuzz_flags: Sequence[str] = ()  # For libFuzzer.
-    # By engine: the programs of those that do not run in `raftproof`.
+    # The programs other than `raftproof`: fuzz targets by engine, and tests by label.
     binaries: Mapping[str, pathlib.Path] = dataclasses.field(
         default_factory=dict)
     large_models: bool = False  # For the model checker, after the small ones.
@@ -68,6 +75,16 @@ class Row:
     groups: tuple[str, ...] = ()
     label: str = ""  # The Bazel label of a fuzz target.
     tests_subjects: bool = False
+    runs_tests: bool = False  # Its programs are unit tests.
+
+    @property
+    def has_programs(self) -> bool:
+        """Whether it needs a build besides that of `raftproof`."""
+        return bool(self.label) or self.runs_tests
+
+    def test_labels(self) -> list[str]:
+        """Raises Refused."""
+        return declared_properties.labels_of(self.name) if self.runs_tests else []
 
     def make(self, context: Context) -> Engine:
         return self.factory(self.name, context)
@@ -107,6 +124,10 @@ def libfuzzer(name: str, context: Context) -> Fuzzer:
                   context.fuzz_flags)
 
 
+def unit_properties(name: str, context: Context) -> Engine:
+    return UnitProperties(name, context.binaries, context.fuzz_flags)
+
+
 def afl_fuzzer(name: str, context: Context) -> Engine:
     return afl.Afl(name, context.binaries[name], context.store)
 
@@ -132,6 +153,13 @@ def fuzz_rows() -> Table:
         Row(name + afl.SUFFIX, afl_fuzzer, Use.NEVER, (), label))}
 
 
+def property_rows() -> Table:
+    """The properties of the unit tests. An installed copy has none."""
+    uses = {declared_properties.LIBRARY: Use.LONG, declared_properties.HARNESS: Use.NEVER}
+    return {name: Row(name, unit_properties, use, runs_tests=True)
+            for name, use in uses.items() if HAS_CHECKOUT}
+
+
 def command_rows() -> Table:
     """The engines that are other commands of `raftproof`."""
     return {row.name: row for row in (
@@ -142,7 +170,7 @@ def command_rows() -> Table:
 def rows(program: Program) -> Table:
     """All engines, by name. Raises Refused."""
     return {**simulator_rows(program), SERVER: Row(SERVER, server, Use.LONG),
-            **command_rows(), **fuzz_rows()}
+            **command_rows(), **property_rows(), **fuzz_rows()}
 
 
 def members(table: Table, group: str) -> list[str]:
@@ -154,8 +182,8 @@ def with_use(table: Table, use: Use) -> list[str]:
 
 
 def offered(table: Table, program: Program) -> list[str]:
-    """The engines of `--engines all`. The server simulation and the fuzz targets
-    do not run a user's state machine."""
+    """The engines of `--engines all`. The server simulation, the properties and the
+    fuzz targets do not run a user's state machine."""
     return [name for name in distinct(table) if not (
         program.build.get("state_machine") and table[name].use is Use.LONG)]
 
@@ -173,7 +201,7 @@ def expand(table: Table, names: Iterable[str]) -> list[str]:
     if not wrong:
         return list(dict.fromkeys(found))
     for name in wrong:
-        if not HAS_CHECKOUT and (name in (FUZZ, LIN) or "_fuzz" in name):
+        if not HAS_CHECKOUT and (name in (FUZZ, LIN) or "_fuzz" in name or name.endswith("properties")):
             raise Unknown(needs_checkout(f"--engines {name}"))
     groups = [ALL, *(name for name in (FUZZ, STRATEGIES, LIN) if members(table, name))]
     choices = [name for name in table if name == targets.target_of(name)]
@@ -188,5 +216,7 @@ def build(table: Table, names: Sequence[str]) -> dict[str, pathlib.Path]:
     labels = {targets.target_of(name): table[name].label for name in table}
     own = [name for name in names if table[name].label]
     under_afl = [name for name in own if name.endswith(afl.SUFFIX)]
-    return {**afl.build(under_afl), **targets.build_them(
+    tests = [label for name in names for label in table[name].test_labels()]
+    return {**dict(zip(tests, builds.built("", *tests) if tests else ())),
+            **afl.build(under_afl), **targets.build_them(
         [name for name in own if name not in under_afl], labels)}

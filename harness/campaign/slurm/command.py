@@ -21,13 +21,19 @@ from harness.campaign.build import built_program, server_simulation
 from harness.campaign.commands import batch
 from harness.campaign.engines import choose
 from harness.campaign.engines.strategies import SERVER
-from harness.campaign.program import Program
+from harness.campaign.program import Program, sum_of
 from harness.campaign.progress import LINE_SECONDS, tell
 from harness.campaign.signals import on_signals
 from harness.campaign.slurm import client
 from harness.campaign.slurm.gather import gather, summary
 from harness.campaign.slurm.options import attach_values
-from harness.campaign.slurm.submission import FOLDER, Plan, Submission, unmerged
+from harness.campaign.slurm.submission import (
+    FOLDER,
+    Plan,
+    Submission,
+    file_name,
+    unmerged,
+)
 from harness.campaign.store import Refused, Store, usable_folder
 from harness.campaign.wording import count
 from harness.support.formatting import duration, short
@@ -74,6 +80,13 @@ def parse(parser: argparse.ArgumentParser,
     return options
 
 
+def copy_once(program: pathlib.Path, folder: pathlib.Path, label: str) -> None:
+    """The tests of a package share one program."""
+    if not (shared := folder / sum_of(program)).exists():
+        shutil.copy(program, shared)
+    (folder / file_name(label)).symlink_to(shared.name)
+
+
 def prepare(store: Store, options: argparse.Namespace) -> Submission:
     """Builds the programs, checks the options and writes the plan."""
     if options.out:
@@ -99,6 +112,9 @@ def prepare(store: Store, options: argparse.Namespace) -> Submission:
     for engine in engines:
         if engine.target:
             shutil.copy(engine.binary, folder / "bin" / engine.name)
+        elif engine.programs:
+            for label, path in engine.programs.items():
+                copy_once(path, folder / "bin", label)
         elif engine.name == SERVER:
             shutil.copy(server_simulation(program.path), folder / "bin/raftproof_server")
     records.write_whole(folder / "job.sh", SCRIPT)

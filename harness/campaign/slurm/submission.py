@@ -81,6 +81,11 @@ class Submission:
             yield
 
 
+def file_name(program: str) -> str:
+    """Of the copy of a program, which has an engine's name or a test's label."""
+    return program.removeprefix("//").replace("/", ".")
+
+
 def unmerged(store: pathlib.Path) -> list[Submission]:
     return [Submission(plan.parent)
             for plan in sorted((store / FOLDER).glob("*/plan.json"))

@@ -18,7 +18,7 @@ from harness.campaign.merge import merge
 from harness.campaign.program import PINNED_COMMIT, Program
 from harness.campaign.recover import recover
 from harness.campaign.slurm.options import parser_of_batch
-from harness.campaign.slurm.submission import Record, Submission
+from harness.campaign.slurm.submission import Record, Submission, file_name
 from harness.campaign.store import Refused, Store
 
 SECONDS_MIN = 1  # A requeued task with less time left does not start again.
@@ -60,8 +60,9 @@ def run(submission: Submission, task: int) -> int:
              run_options: list[str], _: Callable[[str], None]) -> list[Engine]:
         """The submitter's engines: a compute node builds nothing."""
         context = choose.context_of(store, program, options, run_options)
-        context.binaries = {name: submission.program.with_name(name) for name in plan.engines}
         rows = table.rows(program)
+        context.binaries = {one: submission.program.with_name(file_name(one))
+                            for name in plan.engines for one in (name, *rows[name].test_labels())}
         return choose.reserve_for_slow_engines([rows[name].make(context) for name in plan.engines],
                                                options.seconds >= choose.LONG_SECONDS)
 

@@ -53,7 +53,7 @@ class ChooseTest(unittest.TestCase):
         self.assertEqual(self.models(), {"small"})
 
     def test_a_long_campaign_announces_and_builds_everything(self):
-        self.assertEqual(self.engines("--for=10m"), SHORT | {"server"} | FUZZERS)
+        self.assertEqual(self.engines("--for=10m"), SHORT | {"server", "properties"} | FUZZERS)
         self.assertIn("That takes minutes", self.printed.getvalue().splitlines()[0])
         self.assertEqual(self.models(), {"small", "large"})
 
@@ -66,14 +66,15 @@ class ChooseTest(unittest.TestCase):
 
     def test_all_is_everything_that_can_run(self):
         self.assertEqual(self.engines("--engines=all,log_fuzz-fast"),
-                         SHORT | {"server", "log_fuzz-fast"} | FUZZERS)
+                         SHORT | {"server", "properties", "log_fuzz-fast"} | FUZZERS)
         self.assertEqual(self.engines("--engines=all", "--set=drive=server"), {"server"})
-        self.assertEqual(self.engines("--engines=all", "--set=drive=async") - FUZZERS, SHORT - {"node"})
+        self.assertEqual(self.engines("--engines=all", "--set=drive=async") - FUZZERS - {"properties"},
+                         SHORT - {"node"})
 
     def test_a_toolchain_without_libfuzzer_is_an_omission(self):
         self.no_fuzzers = "the toolchain has no libFuzzer"
         for option in "--for=10m", "--engines=all":
-            self.assertEqual(self.engines(option), SHORT | {"server"})
+            self.assertEqual(self.engines(option), SHORT | {"server", "properties"})
             self.assertIn(f"not running the fuzz targets: {self.no_fuzzers}", self.printed.getvalue())
 
     def test_libfuzzer_is_found_by_linking_a_target(self):

@@ -70,7 +70,7 @@ class OutputTest(unittest.TestCase):
         gaps = {"milestones": {}, "could": dict.fromkeys(names, (1, 0)), "ignored": names}
         run = any_run("", could={}, offered=["swarm"], incomplete_models=names,
                       backends=dict.fromkeys(("core", "node", "server"), gaps),
-                      engines=dict.fromkeys(("pct", *work.SINGLE[1:], *names), row))
+                      engines=dict.fromkeys(("pct", *work.SINGLE[1:], *work.PROPERTIES, *names), row))
         campaign = mock.Mock(failed={}, plan=mock.Mock(has_more_engines=True))
         lines = list(summary.words(Store(self.work), campaign, run, judge([run], {}, ()), False))
         self.assertEqual((len(lines), lines[-2]), (15, "No new violations"))

@@ -11,7 +11,7 @@ from unittest import mock
 from harness.campaign import build, goals
 from harness.campaign.bandit import Shares
 from harness.campaign.campaign import Campaign, Plan
-from harness.campaign.engines import choose, table, targets
+from harness.campaign.engines import choose, declared_properties, table, targets
 from harness.campaign.engines.engine import Budget
 from harness.campaign.engines.properties import RapidCheck
 from harness.campaign.engines.strategies import NodeStrategy
@@ -82,6 +82,7 @@ class AllEnginesTest(unittest.TestCase):
         options = argparse.Namespace(strategy=None, engines=names, seconds=seconds, flags=[],
                                      mode="batch", program=None, subject=None, rest=[])
         with (mock.patch.object(table, "build", return_value=built),
+              mock.patch.object(declared_properties, "of_engine", return_value=[]),
               mock.patch.object(build, "why_no_fuzzers", return_value=None)):
             engines = choose.choose(store, program, options, [], self.fail)
         campaign = Campaign(store, Plan(seconds, jobs), engines, program.build, None)

@@ -80,6 +80,8 @@ class EngineSearch:
             os.environ.update(switches.environment(names))
             if engine.target:
                 return bool(exhibits) and bool(engine.replay(kept).code)
+            if engine.programs:
+                return bool(engine.fails_again(sample["command"]))
             if not exhibits:
                 return self.fails(*shlex.split(sample["command"])[1:], "--out", self.folder / "again")
             watchdog = ["--watchdog", HANG_SECONDS] * (engine.name != SERVER)

@@ -23,7 +23,7 @@ BRIEF_SECONDS = 20  # A limit for mutants that make runs slow.
 COMMON_GOAL_TIMES = 30
 SIMULATED_GROUP, FUZZED_GROUP, TESTED_GROUP = 12, 48, 8  # Mutants, at most.
 FUZZ_SECONDS_MAX = 3  # For each group and target. Never more than a tenth of --for.
-BRIEF, SIMULATED, FUZZED, TESTED = "brief trials", "groups", "fuzz targets", "unit tests"
+BRIEF, SIMULATED, FUZZED, TESTED = "brief trials", "groups", "fuzz targets and properties", "unit tests"
 
 
 @dataclasses.dataclass
@@ -44,10 +44,12 @@ class Programs:
     raftproof: pathlib.Path
     fuzzers: dict[str, pathlib.Path]
     tests: TestSearch
-    simulators: list[str]  # The selected engines that are no fuzz targets.
+    simulators: list[str]  # The selected engines that run in `raftproof`.
     # For a mutant's name: the engines, or the labels of its module's tests, that link it.
     engines_of: dict[str, list[str]]
     tests_of: dict[str, list[str]]
+    # For each engine of properties, the tests with a mutant.
+    properties: dict[str, dict[str, pathlib.Path]] = dataclasses.field(default_factory=dict)
 
 
 class Worker:
@@ -55,7 +57,8 @@ class Worker:
 
     def __init__(self, programs: Programs, folder: pathlib.Path, seconds: float, actions: int) -> None:
         self.programs, self.seconds, self.actions = programs, seconds, actions
-        self.engines = EngineSearch(programs.raftproof, programs.fuzzers,
+        tests = {label: path for each in programs.properties.values() for label, path in each.items()}
+        self.engines = EngineSearch(programs.raftproof, programs.fuzzers | tests,
                                     pathlib.Path(tempfile.mkdtemp(dir=folder)))
         self.common_goals: dict[str, set[str]] = {}
 
@@ -73,6 +76,8 @@ class Worker:
         for engine in task.engines:
             if task.stage == BRIEF:
                 yield self.brief(engine, done), BRIEF_SECONDS
+            elif engine in self.programs.properties:
+                yield self.campaigns([engine], 0), self.seconds
             elif task.stage == FUZZED:
                 yield self.campaigns([engine], 0), max(min(FUZZ_SECONDS_MAX, self.seconds / 10), 1)
             else:
@@ -130,7 +135,7 @@ class Stages:
                 yield from (Task(stage, group, engines) for group in self.groups(names, SIMULATED_GROUP))
         elif stage == FUZZED:
             # These targets count no goals, and the simulators have run those mutants alone.
-            for target, is_alone in itertools.product(programs.fuzzers, (False, True)):
+            for target, is_alone in itertools.product((*programs.fuzzers, *programs.properties), (False, True)):
                 part = {name: switch for name, switch in self.left.items()
                         if target in programs.engines_of[name] and (name in self.alone) == is_alone}
                 yield from (Task(stage, group, [target]) for group in switches.groups(part, FUZZED_GROUP))
