@@ -34,6 +34,10 @@ enum class Fault : uint8_t {
 inline constexpr uint64_t kPutMany = 5;
 inline constexpr uint64_t kListMembers = 1;
 inline constexpr uint64_t kChangeAddress = 4;
+// Further options of a `read`.
+inline constexpr uint64_t kListKeys = 6;
+inline constexpr uint64_t kReadStatus = 7;
+inline constexpr uint64_t kReadMetrics = 8;
 
 // Returns nothing unless `action` is a `fail`. A phase ignores a fault that it
 // lacks.
@@ -79,6 +83,10 @@ inline constexpr Parameter kKey = {"key", &Action::key};
 inline constexpr Parameter kValueBytes = {"value_bytes", &Action::index};
 inline constexpr Parameter kHeadBytes = {"head_bytes", &Action::index};
 inline constexpr Parameter kMember = {"member", &Action::peer};
+inline constexpr std::array<std::string_view, 3> kRanges = {"all", "prefix",
+                                                            "after"};
+inline constexpr Parameter kRange = Choice("range", &Action::nth, kRanges);
+inline constexpr Parameter kLimit = {"limit", &Action::index};
 inline constexpr Parameter kRepeats = {"repeats", &Action::nth};
 
 inline constexpr Parameter kStream = Choice("stream", &Action::key, kStreams);

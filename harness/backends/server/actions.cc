@@ -25,7 +25,8 @@ class ActionDrawer {
     std::vector kinds = {&Self::Request, &Self::Request, &Self::Pause};
     for (const auto kind :
          {&Self::Outage, &Self::Partition, &Self::BreakConnection,
-          &Self::BreakSnapshot, &Self::Slowness, &Self::Administer}) {
+          &Self::BreakSnapshot, &Self::Slowness, &Self::Administer,
+          &Self::Inspect}) {
       kinds.insert(kinds.end(), OneOf({0, 0, 1, 2}), kind);
     }
     if (settings_.frame_bytes != 0 || settings_.outbox_bytes != 0)
@@ -120,6 +121,19 @@ class ActionDrawer {
           OneOf({0, 0, 0, 300, 3000, 3000, 20'000, 60'000})},
          {parameter::kRepeats, kind < 2 ? OneOf({0, 0, 0, 0, 3, 20}) : 0},
          {parameter::kKey, random_.Below(kConditionalKey)}});
+  }
+
+  // A list of all pairs shows what the status and the metrics must count.
+  void Inspect() {
+    const NodeId id = MemberOrLeader();
+    Add({.verb = Verb::kRead, .node = id, .option = kListKeys},
+        {{parameter::kRange, OneOf({0, 0, 1, 2})},
+         {parameter::kKey, random_.Below(kConditionalKey + 1)},
+         {parameter::kLimit, OneOf({0, 0, 1, 3})}});
+    Tick(OneOf({1, 300}));
+    Add({.verb = Verb::kRead,
+         .node = id,
+         .option = OneOf({kReadStatus, kReadMetrics})});
   }
 
   // Lets a fault last, with requests meanwhile. Long ones exceed the limit on

@@ -32,7 +32,12 @@ struct Call {
     kRemove,
     kChangeAddress,
     kListMembers,
+    kListKeys,
+    kStatus,
+    kMetrics,
   };
+  // The keys that a list selects, besides `key`. Traces store these numbers.
+  enum class Range : uint8_t { kAll, kPrefix, kAfter };
 
   Kind kind = Kind::kGet;
   raft::NodeId at = raft::kNone;
@@ -41,11 +46,14 @@ struct Call {
   raft::NodeId member = raft::kNone;  // Of a transfer or a change.
   bool second_address = false;        // The member is to have that one.
   uint64_t head_bytes = 0;            // Of a header that only takes space.
+  Range range = Range::kAll;
+  uint64_t limit = 0;  // Of a list. 0: the server's default.
 
   bool has_key() const { return kind <= Kind::kGet; }
   bool changes_members() const {
     return kind >= Kind::kAddLearner && kind <= Kind::kChangeAddress;
   }
+  bool only_inspects() const { return kind >= Kind::kListMembers; }
   bool has_address() const {
     return kind == Kind::kAddLearner || kind == Kind::kAddVoter ||
            kind == Kind::kChangeAddress;
@@ -73,7 +81,10 @@ constexpr std::string_view VerbOf(Call::Kind kind) {
                                  "promote",
                                  "remove",
                                  "change the address of",
-                                 "list the members of"};
+                                 "list the members of",
+                                 "list the keys of",
+                                 "read the status of",
+                                 "read the metrics of"};
   return kVerbs[std::to_underlying(kind)];
 }
 

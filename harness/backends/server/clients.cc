@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "harness/backends/server/checks/request_limits.h"
+#include "harness/backends/server/checks/status_checks.h"
 #include "raft/example/kv_server/store/entity_tag.h"
 
 namespace harness::server_sim {
@@ -31,20 +32,26 @@ constexpr size_t kIdleConnectionsMax = 32;
 bool IsDocumented(const Call& call, unsigned status) {
   if (status == 503 || status == 504) return true;
   if (call.kind == CallKind::kGet) return status == 200 || status == 404;
-  if (call.kind == CallKind::kListMembers) return status == 200;
+  if (call.only_inspects()) return status == 200;
   if (status == 204) return true;
   if (!call.has_key()) return status == 307 || status == 404 || status == 409;
   if (call.kind == CallKind::kDelete) return status == 404;
   return status == 507 || (status == 412 && call.compares());
 }
 
+std::string InspectionTarget(const Call& call) {
+  if (call.kind == CallKind::kListKeys) return KeyLists::TargetOf(call);
+  if (call.kind == CallKind::kListMembers) return "/-/members";
+  return call.kind == CallKind::kStatus ? "/-/status" : "/-/metrics";
+}
+
 raft::http::Request MemberRequest(const Call& call) {
   raft::http::Request request;
   request.method = "POST";
   request.target = fmt::format("/-/members/{}", call.member);
-  if (call.kind == CallKind::kListMembers) {
+  if (call.only_inspects()) {
     request.method = "GET";
-    request.target = "/-/members";
+    request.target = InspectionTarget(call);
   } else if (call.kind == CallKind::kChangeAddress) {
     request.target += "/address";
   } else if (call.kind == CallKind::kTransfer) {
@@ -165,6 +172,11 @@ void Clients::SendRequest(uint64_t number) {
   Open& open = open_.at(number);
   const NodeId at = open.call.at;
   open.incarnation = servers_.incarnation(at);
+  if (open.call.kind == CallKind::kListKeys) {
+    open.reads = lists_.Begin(open.call);
+  } else if (open.call.only_inspects()) {
+    open.before = servers_.GlanceOf(at);
+  }
   if (auto& idle = idle_[{at, open.incarnation}]; !idle.empty()) {
     open.http = std::move(idle.back());
     idle.pop_back();
@@ -193,9 +205,8 @@ void Clients::OnResponse(uint64_t number,
   }
   const auto check = [&] {
     CheckReply(open, reply);
-    if (open.call.kind == CallKind::kListMembers && reply.status == 200)
-      servers_.memberships().CheckList(open.call.at, reply.index,
-                                       response->body);
+    if (open.call.only_inspects() && reply.status == 200)
+      CheckInspection(open, reply.index, response->body);
     if (open.operation == 0) return;
     history_.OnEnded(open.operation, open.call.at, reply.status);
     if (reply.served())
@@ -251,6 +262,21 @@ void Clients::CheckReply(const Open& open, const Reply& reply) {
                         request.method, request.target, reply.status,
                         reply.text);
   }
+}
+
+// A member that has restarted meanwhile may have lost what it has reported.
+void Clients::CheckInspection(const Open& open, raft::Index index,
+                              std::string_view body) {
+  const Call& call = open.call;
+  if (call.kind == CallKind::kListMembers)
+    return servers_.memberships().CheckList(call.at, index, body);
+  if (call.kind == CallKind::kListKeys)
+    return lists_.Check(call, open.reads, index, body);
+  if (servers_.incarnation(call.at) != open.incarnation) return;
+  const Observed member = {call.at, open.before, servers_.GlanceOf(call.at),
+                           lists_};
+  if (call.kind == CallKind::kStatus) return CheckStatus(run_, member, body);
+  CheckMetrics(run_, member, body);
 }
 
 void Clients::Finish(uint64_t number, const Reply& reply) {

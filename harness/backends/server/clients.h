@@ -4,11 +4,13 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "harness/backends/server/call.h"
 #include "harness/backends/server/checks/http_history.h"
+#include "harness/backends/server/checks/key_lists.h"
 #include "harness/backends/server/servers.h"
 #include "raft/cluster/http/web/client.h"
 
@@ -44,6 +46,8 @@ class Clients {
     bool repeated = false;
     uint64_t incarnation = 0;  // Of the member.
     HttpClient http = {};
+    KeyLists::Reads reads = {};  // Of a list of keys.
+    raft::Glance before = {};    // Of the member, for its status or metrics.
   };
 
   void CallNode(uint64_t number);
@@ -52,11 +56,14 @@ class Clients {
   void OnResponse(uint64_t number,
                   const raft::Result<raft::http::Response>& response);
   void CheckReply(const Open& open, const Reply& reply);
+  void CheckInspection(const Open& open, raft::Index index,
+                       std::string_view body);
   void Finish(uint64_t number, const Reply& reply);
 
   Run& run_;
   Servers& servers_;
   HttpHistory history_{run_};
+  KeyLists lists_{run_, history_};
   Process process_;
   raft::http::Loop loop_{process_};
   uint64_t last_number_ = 0;

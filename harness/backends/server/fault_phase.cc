@@ -126,8 +126,10 @@ class FaultPhase final : public Interpreter {
   bool DoAt(NodeId id, const Action& action) {
     switch (action.verb) {
       case Verb::kPropose:
-      case Verb::kRead:
         return Request(id, action);
+      case Verb::kRead:
+        return action.option >= kListKeys ? Inspect(id, action)
+                                          : Request(id, action);
       case Verb::kKill:
         return servers_.End(id, Ending::kKill);
       case Verb::kCrash:
@@ -206,6 +208,24 @@ class FaultPhase final : public Interpreter {
       if (!call.deletes()) call.bytes = bytes;
     }
     Send(call, repeats);
+    return true;
+  }
+
+  bool Inspect(NodeId id, const Action& action) {
+    constexpr std::array kKinds = {Call::Kind::kListKeys, Call::Kind::kStatus,
+                                   Call::Kind::kMetrics};
+    constexpr uint64_t kLimitMax = 1000;
+    const Call call = {
+        .kind = kKinds[std::min(action.option, kReadMetrics) - kListKeys],
+        .at = id,
+        .key = parameter::kKey(action),
+        .member = id,
+        .range = static_cast<Call::Range>(parameter::kRange(action)),
+        .limit = parameter::kLimit(action)};
+    if (action.option > kReadMetrics || call.limit > kLimitMax ||
+        parameter::kRange(action) >= parameter::kRanges.size())
+      return false;
+    Send(call);
     return true;
   }
 

@@ -27,6 +27,19 @@ void Override(Limit& limit, uint64_t value) {
   if (value != 0) limit = value;
 }
 
+void Override(std::chrono::milliseconds& time, uint64_t ms) {
+  if (ms != 0) time = std::chrono::milliseconds(ms);
+}
+
+void Adapt(const Settings& settings, raft::http::PeerTimes& times) {
+  Override(times.progress, settings.progress_ms);
+  Override(times.introduced, settings.progress_ms);
+  Override(times.heartbeat, settings.progress_ms / 3);
+  Override(times.redial, settings.redial_ms);
+  Override(times.probing, settings.probing_ms);
+  Override(times.snapshot_answer, settings.snapshot_response_ms);
+}
+
 void Adapt(const Environment& in, raft::NodeOptions& options) {
   options.watcher = &in.memberships;
   Override(options.log_kept, in.settings.log_kept);
@@ -103,8 +116,8 @@ class KvProgram final : public Program {
              settings.client_connections * clients.head_bytes_max);
     Override(clients.head_bytes_max, settings.head_bytes);
     Override(options.peer_listener.limits.head_bytes_max, settings.head_bytes);
-    if (settings.linger_ms != 0)
-      clients.linger = std::chrono::milliseconds(settings.linger_ms);
+    Override(clients.linger, settings.linger_ms);
+    Adapt(settings, options.peers.times);
     options.wrap_transport =
         [this](raft::http::HttpTransport& inner) -> raft::PeerTransport& {
       transport_ = &inner;

@@ -41,10 +41,6 @@ inline constexpr size_t kClientMachine = 0;
 inline constexpr uint16_t kPeerPort = 2380;
 inline constexpr uint16_t kClientPort = 2379;
 
-// The documented time limits. The checks do not read them from the product.
-inline constexpr Micros kSilenceLimit = 5 * kSecond;
-inline constexpr Micros kSnapshotAnswerLimit = 60 * kSecond;
-
 // At the first or the second address of the machine.
 std::string PeerUrl(NodeId id, bool second = false);
 // As in `1.250 s`.

@@ -219,7 +219,7 @@ void Servers::LookAt(NodeId id) {
     }
     if (peer.id > machines_.size() || !(peer.heard || peer.hears_us)) continue;
     const Micros silence = run_.now() - run_.tcp.link(peer.id, id).arrived_at;
-    if (silence <= kSilenceLimit + kSecond) continue;
+    if (silence <= run_.settings.silence_limit() + kSecond) continue;
     run_.events.Violate(kConnectionsAreManaged, "status",
                         "member {} counts member {} as connected, but has "
                         "received nothing from it for {}",

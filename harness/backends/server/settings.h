@@ -17,6 +17,10 @@ inline constexpr Micros kElectionTimeout = kSecond;
 // 40 longest election timeouts.
 inline constexpr Micros kElectionBound = 80 * kElectionTimeout;
 
+// The documented time limits.
+inline constexpr Micros kSilenceLimit = 5 * kSecond;
+inline constexpr Micros kSnapshotAnswerLimit = 60 * kSecond;
+
 enum class Phase : uint8_t { kFaults, kLoad, kLoadOnDisk, kSoak, kSoakOnDisk };
 
 struct Settings {
@@ -46,6 +50,10 @@ struct Settings {
   uint64_t head_bytes = 0;
   uint64_t linger_ms = 0;
   uint64_t retransmits = 0;
+  uint64_t progress_ms = 0;
+  uint64_t redial_ms = 0;
+  uint64_t probing_ms = 0;
+  uint64_t snapshot_response_ms = 0;
 
   // Drawn for the load phases.
   uint64_t write_percent = 0;  // Of the link's rate.
@@ -73,6 +81,17 @@ struct Settings {
   // The most bytes of the head of a client's request.
   uint64_t head_bytes_max() const {
     return head_bytes != 0 ? head_bytes : 16 << 10;
+  }
+
+  // How long a connection between members may carry nothing, and how long the
+  // response to a snapshot may take. The checks use the documented defaults,
+  // and do not read them from the product.
+  Micros silence_limit() const {
+    return progress_ms != 0 ? progress_ms * kMillisecond : kSilenceLimit;
+  }
+  Micros snapshot_response_limit() const {
+    return snapshot_response_ms != 0 ? snapshot_response_ms * kMillisecond
+                                     : kSnapshotAnswerLimit;
   }
 
   // B and W of the manual, in bytes per second.

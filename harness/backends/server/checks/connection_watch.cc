@@ -77,25 +77,27 @@ void ConnectionWatch::Disarm() {
 
 void ConnectionWatch::CheckSilence(const Connection& connection) {
   const Endpoint& dialler = *connection.dialler;
+  const Micros silence_limit = run_.settings.silence_limit();
   for (const Endpoint* const end :
        std::array<const Endpoint*, 2>{&dialler, dialler.far}) {
     if (end->machine == kClientMachine || end->blocked_since == kNever)
       continue;
     run_.events.Reach(Milestone::kWriteBlocked);
-    if (run_.now() - end->blocked_since <= kSilenceLimit + kClosingSlack)
-      continue;
+    // A listener has a limit of its own.
+    const Micros limit = end->dialled ? silence_limit : kSilenceLimit;
+    if (run_.now() - end->blocked_since <= limit + kClosingSlack) continue;
     run_.events.Violate(
         kConnectionsAreManaged, "blocked_write",
         "member {} has waited for {} to write to {}; the limit is {}",
         end->machine, SecondsText(run_.now() - end->blocked_since),
-        connection.Describe(), SecondsText(kSilenceLimit));
+        connection.Describe(), SecondsText(limit));
   }
   const Endpoint& sender = *dialler.far;
   const Micros unheard =
       run_.now() - run_.tcp.link(dialler.machine, sender.machine).arrived_at;
   // A refusal takes only one write.
   if (connection.is_stream() && sender.writes > 1 && sender.held &&
-      unheard > kSilenceLimit + kClosingSlack) {
+      unheard > silence_limit + kClosingSlack) {
     run_.events.Violate(
         kConnectionsAreManaged, "silent_reader",
         "{} is still open, although nothing has arrived from member {} for {}",
@@ -105,8 +107,8 @@ void ConnectionWatch::CheckSilence(const Connection& connection) {
       connection.is_stream() || dialler.received == connection.received_before;
   if (connection.purpose == Purpose::kClient || !awaits_bytes) return;
   const Micros limit = connection.purpose == Purpose::kSnapshotPost
-                           ? kSnapshotAnswerLimit
-                           : kSilenceLimit;
+                           ? run_.settings.snapshot_response_limit()
+                           : silence_limit;
   const Micros silence =
       run_.now() - std::max(dialler.active_at, connection.requested_at);
   if (dialler.held && silence > limit + kClosingSlack) {

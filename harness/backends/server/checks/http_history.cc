@@ -47,10 +47,22 @@ std::optional<std::string> HttpHistory::ExpectedBy(size_t number) const {
   return ValueOf(static_cast<size_t>(expected));
 }
 
-lin::Value HttpHistory::Decode(std::string_view body) {
+size_t HttpHistory::WriterOf(std::string_view value) const {
   size_t number = 0;
-  std::from_chars(body.data(), body.data() + body.size(), number);
-  if (number == 0 || number > facts_.size() || body != ValueOf(number)) {
+  std::from_chars(value.data(), value.data() + value.size(), number);
+  const bool exists = number != 0 && number <= facts_.size();
+  return exists && value == ValueOf(number) ? number : 0;
+}
+
+std::optional<uint64_t> HttpHistory::KeyOf(std::string_view value) const {
+  const size_t number = WriterOf(value);
+  if (number == 0) return std::nullopt;
+  return facts_[number - 1].call.key;
+}
+
+lin::Value HttpHistory::Decode(std::string_view body) {
+  const size_t number = WriterOf(body);
+  if (number == 0) {
     run_.events.Violate(kResponsesAreValid, "value",
                         "a read returned {} bytes that no client has written",
                         body.size());

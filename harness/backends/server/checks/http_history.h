@@ -23,6 +23,8 @@ class HttpHistory {
   std::string ValueOf(size_t number) const;
   // The value that a comparison expects. Nothing: the key is to be absent.
   std::optional<std::string> ExpectedBy(size_t number) const;
+  // The key to which a client has sent this value, if one has.
+  std::optional<uint64_t> KeyOf(std::string_view value) const;
 
   // An operation without one of these has an unknown outcome.
   void OnServed(size_t number, unsigned status, std::string_view body);
@@ -48,6 +50,8 @@ class HttpHistory {
     bool was_read = false;
   };
 
+  // The operation that has written `value`, or 0.
+  size_t WriterOf(std::string_view value) const;
   lin::Value Decode(std::string_view body);
 
   Run& run_;
