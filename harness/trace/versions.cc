@@ -2,7 +2,7 @@
 
 namespace harness {
 
-const uint32_t kFingerprintVersion = 19;
+const uint32_t kFingerprintVersion = 20;
 const uint32_t kOldestComparableVersion = 4;
 const uint32_t kOldestComparableNodeVersion = 17;
 const uint32_t kOldestComparableSubjectVersion = 4;
