@@ -24,7 +24,9 @@ from harness.support.formatting import abridged
 from harness.support.paths import ROOT
 from harness.support.ran import call
 
+SUPPRESSIONS = ROOT / "harness/campaign/engines/leak_suppressions.txt"
 ENVIRONMENT = {
+    "LSAN_OPTIONS": f'suppressions="{SUPPRESSIONS}":print_suppressions=0',
     "ASAN_OPTIONS": "malloc_context_size=6",
     "UBSAN_OPTIONS": "print_stacktrace=1",
 }
