@@ -19,6 +19,7 @@ void FactObserver::Observe() {
   };
   const std::pair leader(core.lead(), core.term());
   note(Fact::kLeaderChanged, std::exchange(leader_, leader) != leader);
+  note(Fact::kTransferRequested, has_transfer_request_);
   note(Fact::kKnowsNoLeader, core.lead() == raft::kNone);
   const bool leads = core.role() == raft::Role::kLeader;
   note(Fact::kDoesNotLead, !leads);
@@ -53,7 +54,7 @@ void FactObserver::Delivered(const raft::Message& message) {
   Facts& facts = run_.facts;
   const raft::Raft& core = driver_->node().core();
   if (message.type == raft::MessageType::kTransferLeader) {
-    facts.Note(node_, Fact::kTransferRequested);
+    has_transfer_request_ = true;
   } else if (const auto receipts = raft::ReceiptsIn(message)) {
     for (const auto& receipt : receipts->appended) {
       facts.Note(node_, Fact::kReceiptWasLate,
@@ -69,6 +70,7 @@ void FactObserver::Delivered(const raft::Message& message) {
 
 // The loop has run at `observed_at_`, and so has begun any check that was due.
 void FactObserver::NoteIdle() {
+  has_transfer_request_ = false;
   if (disk_.is_limited()) {
     limited_at_ = executor_.Now();
   } else if (limited_at_ && observed_at_ >= *limited_at_ + kSpaceIsStaleFor) {

@@ -54,6 +54,9 @@ class FactObserver {
   const raft::Driver* driver_ = nullptr;
   uint64_t ticks_ = 0;
   Refusals refusals_;
+  // A peer's request may be handled after a later call, which a batch carries
+  // ahead.
+  bool has_transfer_request_ = false;
   // These are as at the last Observe.
   std::pair<raft::NodeId, raft::Term> leader_;
   uint64_t failed_operations_ = 0;
