@@ -112,9 +112,9 @@ void RunWithFault(LogRun& run, DiskFault::Kind kind) {
   const uint64_t bound = uint64_t{4} << run.random().Below(6);
   const DiskFault fault = {kind, 1 + run.random().Below(bound)};
   const bool early = run.random().Below(4) == 0;
-  if (early) run.disk().Arm(fault);
+  if (early) run.disk().faults().Arm(fault);
   if (!OpenDurable(run)) return;
-  if (!early) run.disk().Arm(fault);
+  if (!early) run.disk().faults().Arm(fault);
   if (run.random().Below(2) == 0) run.Drain();  // The initial members alone.
   WorkAWhile(run);
   run.Run(WorkerId::kLoop);
@@ -164,7 +164,8 @@ void SyncsAtStart(LogRun& run) {
   RequireSimulatedDisk(run);
   Restart(run, [&] {
     OpenDurable(run);
-    run.disk().Arm({DiskFault::Kind::kPowerCut, 1 + run.random().Below(12)});
+    run.disk().faults().Arm(
+        {DiskFault::Kind::kPowerCut, 1 + run.random().Below(12)});
     if (run.random().Below(2) == 0 || run.SaveIdentity()) run.Write();
     run.Drain();
     run.Run(WorkerId::kLoop);
@@ -178,7 +179,8 @@ void SyncsAtStart(LogRun& run) {
 void StartsAtomically(LogRun& run) {
   RequireSimulatedDisk(run);
   OpenDurable(run);
-  run.disk().Arm({DiskFault::Kind::kPowerCut, 1 + run.random().Below(4)});
+  run.disk().faults().Arm(
+      {DiskFault::Kind::kPowerCut, 1 + run.random().Below(4)});
   run.Drain();
   run.Run(WorkerId::kLoop);
   run.End("power cut, which loses some writes without an fsync");

@@ -36,9 +36,7 @@ LogRun::~LogRun() {
   if (!folder_.empty()) std::filesystem::remove_all(folder_, ignored);
 }
 
-bool LogRun::IsFaulty() const {
-  return disk_.damage().any || disk_.damage().power_is_off;
-}
+bool LogRun::IsFaulty() const { return disk_.damage().any(); }
 
 bool LogRun::MustEnd() const {
   return process_->failure || disk_.damage().power_is_off;

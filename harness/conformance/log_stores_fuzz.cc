@@ -64,7 +64,8 @@ OpenLogStore Opener(const raft::durable::DiskOptions& drawn) {
 
 // Ends the process at a random file operation of its next calls.
 void Crash(LogRun& run) {
-  run.disk().Arm({DiskFault::Kind::kPowerCut, 1 + run.random().Below(12)});
+  run.disk().faults().Arm(
+      {DiskFault::Kind::kPowerCut, 1 + run.random().Below(12)});
   run.Work(1 + run.random().Below(4));
   run.Drain();
   run.Run(node_sim::WorkerId::kLoop);

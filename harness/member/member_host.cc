@@ -62,13 +62,13 @@ void MemberHost::Arm(uint8_t parameter) {
     const auto call = static_cast<FileCall>(parameter % kCalls);
     const uint64_t number = 1 + random_.Below(1 + (parameter / kCalls));
     Note("an error awaits {} number {}", node_sim::FileCallName(call), number);
-    disk_.Aim(call, number);
+    disk_.faults().Aim(call, number);
   } else if (kind == 1) {
     Note("an error awaits file operation {}", nth);
-    disk_.Arm({DiskFault::Kind::kError, nth});
+    disk_.faults().Arm({DiskFault::Kind::kError, nth});
   } else {
     Note("a crash awaits changing file operation {}", nth);
-    disk_.Arm({DiskFault::Kind::kPowerCut, nth});
+    disk_.faults().Arm({DiskFault::Kind::kPowerCut, nth});
   }
 }
 
@@ -87,7 +87,7 @@ void MemberHost::ApplyCapacity() {
 
 void MemberHost::EndProgram(bool cuts_power) {
   disk_.EndProcess();
-  disk_.ClearAim();
+  disk_.faults().ClearAim();
   is_armed_ = false;
   if (cuts_power) {
     const uint64_t choice = random_.Below(node_sim::NodeDisk::kPowerCuts);

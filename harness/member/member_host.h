@@ -18,11 +18,17 @@
 #include "harness/world/random.h"
 #include "raft/base/error.h"
 #include "raft/durable/disk_storage/disk_storage.h"
+#include "raft/durable/file_system/paths.h"
 
 namespace harness::member {
 
 // The contents of files, by their paths.
 using Listing = std::map<std::string, std::string>;
+
+// The directory that holds a member's log and snapshots.
+inline std::string HomeOf(const raft::durable::DiskOptions& disk) {
+  return raft::durable::ParentOf(disk.log_directory);
+}
 
 template <typename T>
 std::string_view TextOf(const raft::Result<T>& result) {
@@ -75,12 +81,11 @@ class MemberHost {
   uint64_t used() const { return disk_.used(); }
 
   // True if a file operation of the running program has failed.
-  bool HasFailed() const {
-    return disk_.damage().any || disk_.damage().power_is_off;
-  }
+  bool HasFailed() const { return disk_.damage().any(); }
   // True if one of those failures was not for a lack of space.
   bool HasInjected() const {
-    return is_armed_ && !disk_.is_armed() && !disk_.is_aimed();
+    return is_armed_ && !disk_.faults().is_armed() &&
+           !disk_.faults().is_aimed();
   }
   // The running program has ended.
   void EndProgram(bool cuts_power);

@@ -185,8 +185,7 @@ void MemberLife::Misuse() {
 void MemberLife::Start() {
   const raft::durable::DiskOptions& disk = member_.setup.disk;
   const bool is_marked = IsMarked(host_, disk);
-  const Listing before =
-      host_.List(raft::durable::ParentOf(disk.log_directory));
+  const Listing before = host_.List(HomeOf(disk));
   running_ = std::make_unique<RunningMember>(host_, member_.setup,
                                              member_.machine, member_.model);
   const raft::Result<void> started = running_->Start();
@@ -212,7 +211,7 @@ void MemberLife::CheckRefusedStart(const raft::Error& error,
                  error.code == raft::ErrorCode::kBadState,
              "damage is reported with the wrong code: {}", error.Text());
   if (running_->process().has_opened_log()) return;
-  RAFT_CHECK(host_.List(raft::durable::ParentOf(disk.log_directory)) == before,
+  RAFT_CHECK(host_.List(HomeOf(disk)) == before,
              "a refused log changes a file");
   RAFT_CHECK(host_.disk().open_files().empty(),
              "a refused log leaves a file open");

@@ -21,10 +21,6 @@ using raft::durable::DiskOptions;
 
 constexpr std::string_view kBackupFile = "backup";
 
-std::string HomeOf(const DiskOptions& disk) {
-  return raft::durable::ParentOf(disk.log_directory);
-}
-
 Result<void> OpenLog(node_sim::NodeDisk& disk, const DiskOptions& options) {
   node_sim::SimExecutor executor(0);
   const auto log = raft::DiskLog::Open(

@@ -36,11 +36,6 @@ uint64_t Applied(const Rounds& rounds, raft::NodeId id) {
              : world.member(id).commands().size();
 }
 
-bool IsHealthy(const Rounds& rounds, raft::NodeId id) {
-  return rounds.world().Knows(id) && rounds.outside().IsCore(id) &&
-         rounds.world().member(id).up();
-}
-
 // What every member is to apply, in the unit of Applied.
 uint64_t ToApply(const Rounds& rounds) {
   return rounds.world().can(Capability::kAppliedIndex)
@@ -151,6 +146,20 @@ class Transfer {
 
 }  // namespace
 
+bool IsHealthy(const Rounds& rounds, raft::NodeId id) {
+  return rounds.world().Knows(id) && rounds.outside().IsCore(id) &&
+         rounds.world().member(id).up();
+}
+
+std::vector<raft::NodeId> MembersOf(const raft::ConfState& members) {
+  std::vector<raft::NodeId> all;
+  for (const raft::IdList* ids :
+       {&members.voters, &members.voters_outgoing, &members.learners}) {
+    all.insert(all.end(), ids->begin(), ids->end());
+  }
+  return all;
+}
+
 raft::NodeId LaggingVoter(const Rounds& rounds) {
   const raft::NodeId leader = rounds.Leader();
   const World& world = rounds.world();
@@ -204,11 +213,8 @@ raft::NodeId MemberBehind(const Rounds& rounds) {
   const raft::ConfState& members =
       rounds.world().member(rounds.Leader()).membership();
   const uint64_t all = ToApply(rounds);
-  for (const raft::IdList* ids :
-       {&members.voters, &members.voters_outgoing, &members.learners}) {
-    for (const raft::NodeId id : *ids) {
-      if (IsHealthy(rounds, id) && Applied(rounds, id) != all) return id;
-    }
+  for (const raft::NodeId id : MembersOf(members)) {
+    if (IsHealthy(rounds, id) && Applied(rounds, id) != all) return id;
   }
   return raft::kNone;
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "harness/action/liveness/core.h"
 #include "harness/action/liveness/rounds.h"
@@ -10,6 +11,11 @@
 #include "raft/types.h"
 
 namespace harness {
+
+// True if the node is up and in the core.
+bool IsHealthy(const Rounds& rounds, raft::NodeId id);
+// The voters of both halves, and the learners.
+std::vector<raft::NodeId> MembersOf(const raft::ConfState& members);
 
 // What is demanded of a healed core and not there yet, in words; empty if all
 // is: a leader, answers to all calls, a new write, and that every member in the

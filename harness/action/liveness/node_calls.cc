@@ -67,15 +67,6 @@ bool TimesOut(const Action& call, Rounds& rounds) {
   return after > before;
 }
 
-std::vector<raft::NodeId> MembersOf(const raft::ConfState& members) {
-  std::vector<raft::NodeId> all;
-  for (const raft::IdList* ids :
-       {&members.voters, &members.voters_outgoing, &members.learners}) {
-    all.insert(all.end(), ids->begin(), ids->end());
-  }
-  return all;
-}
-
 }  // namespace
 
 // A member that has never announced its version delays all ids.
@@ -85,8 +76,7 @@ invariants::Reason MissingOrUnpublished(const Rounds& rounds) {
   const std::vector<raft::NodeId> members =
       MembersOf(world.member(rounds.Leader()).membership());
   const auto is_healthy = [&](raft::NodeId id) {
-    return world.Knows(id) && rounds.outside().IsCore(id) &&
-           world.member(id).up();
+    return IsHealthy(rounds, id);
   };
   if (!std::ranges::all_of(members, is_healthy)) return {};
   for (const raft::NodeId id : members) {

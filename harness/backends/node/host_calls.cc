@@ -46,7 +46,7 @@ bool NodeHost::DoCall(const Action& action) {
 
 // A power cut must end the process between two actions.
 bool NodeHost::CanWait() const {
-  return !disk_.is_armed() && run_.world->MayTick(id_, 1) &&
+  return !disk_.faults().is_armed() && run_.world->MayTick(id_, 1) &&
          std::ranges::count(life_->stalls, 0) == kWorkers.size();
 }
 

@@ -27,7 +27,7 @@ bool NodeHost::Inject(const Action& action) {
   const uint64_t ticks = node_fault::kTicks(action);
   const uint64_t operation = node_fault::kOperation(action);
   const auto arm = [&](DiskFault::Kind kind, std::string_view what) {
-    disk_.Arm({.kind = kind, .nth = operation});
+    disk_.faults().Arm({.kind = kind, .nth = operation});
     power_cut_ = life_->watcher.now() % NodeDisk::kPowerCuts;
     run_.events.Note("{} {} from now.", what, operation);
     return true;
@@ -50,8 +50,8 @@ bool NodeHost::Inject(const Action& action) {
       return arm(DiskFault::Kind::kPowerCut,
                  "The power will fail before changing file operation");
     case NodeFault::kFileError:
-      disk_.Aim(node_fault::kFileCalls[node_fault::kCall(action)],
-                node_fault::kNthCall(action));
+      disk_.faults().Aim(node_fault::kFileCalls[node_fault::kCall(action)],
+                         node_fault::kNthCall(action));
       run_.events.Note("An error awaits {} number {} from now.",
                        node_fault::kFileCallNames[node_fault::kCall(action)],
                        node_fault::kNthCall(action));
@@ -158,7 +158,7 @@ void NodeHost::Heal() {
   run_.healed = true;
   machine_faults_ = {};
   disk_.Heal();
-  disk_.ClearAim();
+  disk_.faults().ClearAim();
   if (life_ == nullptr) return;
   life_->stalls = {};
   life_->paused = false;
@@ -252,7 +252,7 @@ void NodeHost::InspectIdle() {
   life.facts.NoteIdle();
   if (!disk_.is_limited())
     NoteVotersAreStored(run_.member(id_), id_, life.probe.driver());
-  if (disk_.has_unreadable_file()) {
+  if (disk_.faults().has_unreadable_file()) {
     life.failed_reads.CheckIdle(disk_.TakeFailedRead(), run_.member(id_).View(),
                                 life.snapshots.snapshot());
   }
@@ -319,7 +319,7 @@ void NodeHost::Exit() {
   ExpectNoException();
   Flush();
   const DiskDamage damage = disk_.damage();
-  const bool is_sound = !damage.any && !damage.power_is_off;
+  const bool is_sound = !damage.any();
   if (is_sound && !stopped) {
     run_.events.Panic(id_,
                       fmt::format("Stop fails: {}", stopped.error().Text()));

@@ -90,9 +90,9 @@ void NodeHost::Start(uint64_t fault) {
   if (attempts_ == 0) Found();
   const uint64_t seed = StartSeed(run_.settings.setup, id_, attempts_++);
   if (fault != 0) {
-    disk_.Arm({.kind = fault % 2 == 0 ? DiskFault::Kind::kError
-                                      : DiskFault::Kind::kPowerCut,
-               .nth = 1 + (fault / 2 % kOperationsMax)});
+    disk_.faults().Arm({.kind = fault % 2 == 0 ? DiskFault::Kind::kError
+                                               : DiskFault::Kind::kPowerCut,
+                        .nth = 1 + (fault / 2 % kOperationsMax)});
     power_cut_ = fault / 2 % NodeDisk::kPowerCuts;
   }
   const raft::Index newest_snapshot = disk_.NewestSnapshot();
@@ -119,10 +119,10 @@ void NodeHost::Start(uint64_t fault) {
     if (!OwnLogMayThrow()) throw;
     started = raft::Fail(raft::ErrorCode::kIo, std::string(exception.what()));
   }
-  disk_.Disarm();
+  disk_.faults().Disarm();
   if (disk_.damage().power_is_off) return;
   if (!started) {
-    if (!disk_.damage().any) {
+    if (disk_.damage().failed_operations == 0) {
       run_.events.Panic(
           id_, fmt::format("cannot start: {}", started.error().Text()));
     }

@@ -1,4 +1,5 @@
-// NodeDisk: the disk of one simulated raft::Node, and its faults.
+// NodeDisk: the disk of one simulated raft::Node, and the effects of its
+// faults.
 #pragma once
 
 #include <cstddef>
@@ -6,12 +7,12 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "harness/backends/node/disk_faults.h"
 #include "harness/backends/node/sim_executor.h"
 #include "harness/world/disk/sim_file_system.h"
 #include "invariants/milestones.h"
@@ -29,35 +30,21 @@ inline constexpr std::string_view kOwnLogDirectory = "own-log";
 
 enum class FileOwner : uint8_t { kDiskLog, kOwnLog, kState };
 
-// As in `SyncData`.
-std::string_view FileCallName(FileCall call);
-
-// A fault that waits for a file operation.
-struct DiskFault {
-  enum class Kind : uint8_t {
-    kError,          // Of any operation.
-    kSyncError,      // Of an fsync.
-    kSnapshotError,  // Of an operation of the snapshot worker.
-    kPowerCut,       // Before an operation that changes the disk.
-  };
-  Kind kind = Kind::kError;
-  uint64_t nth = 1;  // Among those operations; 1 is the next one.
-};
-
 // What the faults have done since the process started.
 struct DiskDamage {
   bool power_is_off = false;  // Every operation fails and changes nothing.
   bool may_stop = false;      // An operation failed, other than for a snapshot.
   bool must_stop = false;     // A write or fsync of the log failed.
   bool full = false;          // An operation found no free space.
-  bool any = false;
-  bool own_log = false;  // An operation of FileOwner::kOwnLog failed.
-  bool state = false;    // One of FileOwner::kState did.
+  bool own_log = false;       // An operation of FileOwner::kOwnLog failed.
+  bool state = false;         // One of FileOwner::kState did.
   uint64_t failed_operations = 0;
   // Injected errors that a DiskLog may not ignore: the number of those of the
   // snapshot worker, and the text of another one.
   uint64_t snapshot_errors = 0;
   std::string fatal_error = {};
+
+  bool any() const { return failed_operations > 0 || power_is_off; }
 };
 
 // Outlives the file systems that it hands out.
@@ -96,13 +83,8 @@ class NodeDisk {
     return std::exchange(images_, {});
   }
 
-  void Arm(const DiskFault& fault) { fault_ = fault; }
-  void Disarm() { fault_.reset(); }
-  bool is_armed() const { return fault_.has_value(); }
-  // Makes the `nth` such call from now fail, also in a later process.
-  void Aim(FileCall call, uint64_t nth) { aim_ = {.nth = nth, .of = call}; }
-  void ClearAim() { aim_.reset(); }
-  bool is_aimed() const { return aim_.has_value(); }
+  DiskFaults& faults() { return faults_; }
+  const DiskFaults& faults() const { return faults_; }
   // Leaves `bytes` of free space.
   void Fill(uint64_t bytes);
   uint64_t used() const { return files_.used(); }
@@ -126,7 +108,6 @@ class NodeDisk {
   const DiskDamage& damage() const { return damage_; }
   // Returns and forgets a sentence about the last fault that took effect.
   std::string TakeNote() { return std::exchange(note_, {}); }
-  bool has_unreadable_file() const { return !unreadable_.empty(); }
   // Returns and forgets the unreadable file that the read worker has last met.
   std::string TakeFailedRead() { return std::exchange(failed_read_, {}); }
   const OpenFiles& open_files() const { return open_files_; }
@@ -150,37 +131,24 @@ class NodeDisk {
   void Replace(SimFileSystem files) { files_ = std::move(files); }
 
  private:
-  // A flipped bit in a snapshot file.
-  struct Rot {
-    std::string name;
-    uint64_t offset = 0;
-  };
   class View;
 
   bool IsOnOwnVolume(std::string_view path) const {
     return !volume_.empty() && path.starts_with(volume_);
   }
   std::string NewestSnapshotName();
-  void ApplyRot(raft::durable::FileHandle file, uint64_t offset,
-                std::span<char> bytes);
   bool Strikes(FileCall call, std::optional<WorkerId> worker);
   void DemandEffect(FileCall call, std::string_view file,
                     std::optional<WorkerId> worker, const raft::Error& error);
-  bool IsUnreadable(raft::durable::FileHandle file, uint64_t offset,
-                    uint64_t bytes) const;
 
   SimFileSystem files_;
-  std::optional<DiskFault> fault_;
-  std::optional<FileFault> aim_;
+  DiskFaults faults_;
   DiskDamage damage_;
   std::string volume_;
   bool state_exposed_ = false;
   bool records_ = false;
   std::vector<SimFileSystem> images_;
   std::string note_;
-  // By name, the offset of the byte that cannot be read. Nothing: all bytes.
-  std::map<std::string, std::optional<uint64_t>> unreadable_;
-  std::optional<Rot> rot_;
   std::string failed_read_;
   OpenFiles open_files_;
   uint64_t name_changes_ = 0;

@@ -53,18 +53,9 @@ void CallResults::Respond(const SentCall& call, const raft::Answer& answer,
   world.clients.Answer(client, event.outcome);
 }
 
-const Committed* CallResults::EntryAt(const raft::EntryId& place) const {
-  const size_t position = run_.oracle.PositionAt(place.index);
-  if (position == 0) return nullptr;
-  const Committed& committed = run_.oracle.log()[position - 1];
-  const bool matches = committed.entry.index == place.index &&
-                       committed.entry.term == place.term;
-  return matches ? &committed : nullptr;
-}
-
 void CallResults::CommandApplied(const SentCall& call,
                                  const raft::Answer& answer) {
-  const Committed* const committed = EntryAt(answer.place);
+  const Committed* const committed = run_.oracle.EntryAt(answer.place);
   if (committed == nullptr ||
       committed->operation != &run_.operations.all()[call.operation->sent_as]) {
     run_.events.Violate(kAnswersAreTrue, "node.other_entry",
@@ -118,7 +109,7 @@ void CallResults::ReadAnswered(const SentCall& call,
 
 void CallResults::ChangeApplied(const SentCall& call,
                                 const raft::Answer& answer) {
-  const Committed* const committed = EntryAt(answer.place);
+  const Committed* const committed = run_.oracle.EntryAt(answer.place);
   if (committed != nullptr && committed->change && committed->change->made &&
       committed->proposed == call.change) {
     return;

@@ -46,7 +46,6 @@ class CallResults {
   void CheckWaitForLeader(bool has_room);
 
  private:
-  const Committed* EntryAt(const raft::EntryId& place) const;
   void Respond(const SentCall& call, const raft::Answer& answer,
                uint64_t position);
   // Returns the state machine's position at the query, unless it was wrong.

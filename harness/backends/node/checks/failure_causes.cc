@@ -80,11 +80,9 @@ bool IsBusy(const Evidence& e) {
 // The core's invariants check that a change is made if it is accepted and
 // valid.
 bool WasNotMade(const Evidence& e) {
-  const size_t position = e.run.oracle.PositionAt(e.answer.place.index);
-  if (position == 0) return false;
-  const Committed& committed = e.run.oracle.log()[position - 1];
-  return committed.entry.index == e.answer.place.index && committed.change &&
-         !committed.change->made && committed.proposed == e.call.change;
+  const Committed* const committed = e.run.oracle.EntryAt(e.answer.place);
+  return committed != nullptr && committed->change &&
+         !committed->change->made && committed->proposed == e.call.change;
 }
 
 bool IsInvalid(const Evidence& e) {

@@ -73,6 +73,15 @@ size_t Oracle::PositionAt(raft::Index index) const {
   return static_cast<size_t>(end - log_.begin());
 }
 
+const Committed* Oracle::EntryAt(const raft::EntryId& place) const {
+  const size_t position = PositionAt(place.index);
+  if (position == 0) return nullptr;
+  const Committed& committed = log_[position - 1];
+  const bool matches = committed.entry.index == place.index &&
+                       committed.entry.term == place.term;
+  return matches ? &committed : nullptr;
+}
+
 const raft::ConfState* Oracle::MembersAt(size_t position) const {
   for (; position > 0; --position) {
     if (const auto& change = log_[position - 1].change) return &change->members;

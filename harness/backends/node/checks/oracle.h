@@ -82,6 +82,8 @@ class Oracle {
   const std::deque<MachineHistory>& histories() const { return histories_; }
   // The position of a state machine that has applied the log up to `index`.
   size_t PositionAt(raft::Index index) const;
+  // The committed entry at `place`; null if no state machine has applied it.
+  const Committed* EntryAt(const raft::EntryId& place) const;
   // The membership at a position; null before the first change.
   const raft::ConfState* MembersAt(size_t position) const;
 
