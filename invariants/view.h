@@ -83,6 +83,7 @@ struct Step {
   uint64_t cluster_size = 0;  // The highest node id.
   // It asks who sent `delivered` for a vote when it campaigns.
   bool asks_sender = false;
+  bool is_voter = false;  // In its own membership, before `delivered`.
   // The vote in `delivered`, which says what log it is for, counts from this
   // step on.
   bool counts_vote = false;

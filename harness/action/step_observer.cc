@@ -113,6 +113,7 @@ RAFT_INLINE void StepObserver::BeginDelivery(const World& world,
     step_.idle_before = step_.atomic || now.IsIdle();
   }
   step_.asks_sender = now.configuration().voters.Contains(message.from);
+  step_.is_voter = now.configuration().voters.Contains(step_.node);
   if (follows_reads_) NoteReadIn(message, now);
 }
 

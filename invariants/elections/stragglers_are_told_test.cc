@@ -11,7 +11,7 @@ namespace {
 Scene Gets(raft::MessageType type) {
   Scene scene = Quiet(1, 5);
   scene.step.idle = scene.step.tells_old_leader = true;
-  scene.step.asks_sender = true;
+  scene.step.asks_sender = scene.step.is_voter = true;
   scene.step.delivered = Delivered{.type = type, .from = 2, .term = 3};
   return scene;
 }
@@ -47,6 +47,14 @@ TEST(StragglersAreTold, FallsWhenACandidateOfLongAgoHearsNothing) {
 TEST(StragglersAreTold, FallsWhenACandidateThatIsNotAskedHearsNothing) {
   Scene scene = Gets(raft::MessageType::kVote);
   scene.step.asks_sender = false;
+  EXPECT_FALSE(Holds(StragglersAreTold(scene.View(), Ghost())));
+  scene.sent = {MessageOf(raft::MessageType::kVoteResp, 2, 5, true)};
+  EXPECT_TRUE(Holds(StragglersAreTold(scene.View(), Ghost())));
+}
+
+TEST(StragglersAreTold, IsViolatedByALearnerThatIgnoresACandidate) {
+  Scene scene = Gets(raft::MessageType::kVote);
+  scene.step.is_voter = false;
   EXPECT_FALSE(Holds(StragglersAreTold(scene.View(), Ghost())));
   scene.sent = {MessageOf(raft::MessageType::kVoteResp, 2, 5, true)};
   EXPECT_TRUE(Holds(StragglersAreTold(scene.View(), Ghost())));

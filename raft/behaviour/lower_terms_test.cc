@@ -1,6 +1,7 @@
 // What comes of messages of a lower term (Raft paper §5.1).
 #include <gtest/gtest.h>
 
+#include <utility>
 #include <vector>
 
 #include "raft/behaviour/cluster.h"
@@ -77,6 +78,23 @@ TEST(LowerTerms, ACandidateOfLongAgoIsToldOfTheTerm) {
 TEST(LowerTerms, ACandidateWhomANodeDoesNotAskIsToldOfTheTerm) {
   for (const ConfState& members : {Members({1, 3}), Members({1, 3}, {2})}) {
     Node node(ConfigOf(1), {.members = members, .hard_state = {.term = 2}});
+    ASSERT_TRUE(node.Step(MessageOf(kVote, 2, 1, 1)).has_value());
+    ASSERT_EQ(node.sent.size(), 1u);
+    EXPECT_EQ(node.sent[0].type, kVoteResp);
+    EXPECT_TRUE(node.sent[0].reject);
+    EXPECT_EQ(node.sent[0].term, 2u);
+  }
+}
+
+TEST(LowerTerms, ANodeThatCannotCampaignReportsItsTermToACandidate) {
+  Config refilling = ConfigOf(1);
+  refilling.term_floor = 2;
+  const std::vector<std::pair<Config, ConfState>> rows = {
+      {ConfigOf(1), Members({2, 3}, {1})},  // A learner.
+      {ConfigOf(1), Members({2, 3})},       // Not a member yet.
+      {refilling, Members({1, 2, 3})}};
+  for (const auto& [config, members] : rows) {
+    Node node(config, {.members = members, .hard_state = {.term = 2}});
     ASSERT_TRUE(node.Step(MessageOf(kVote, 2, 1, 1)).has_value());
     ASSERT_EQ(node.sent.size(), 1u);
     EXPECT_EQ(node.sent[0].type, kVoteResp);
