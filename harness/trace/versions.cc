@@ -2,12 +2,12 @@
 
 namespace harness {
 
-const uint32_t kFingerprintVersion = 20;
+const uint32_t kFingerprintVersion = 21;
 const uint32_t kOldestComparableVersion = 4;
-const uint32_t kOldestComparableNodeVersion = 17;
+const uint32_t kOldestComparableNodeVersion = 21;
 const uint32_t kOldestComparableSubjectVersion = 4;
 const uint32_t kOldestComparableHostLiveness = 8;
 const uint32_t kOldestComparableBackgroundReads = 15;
-const uint32_t kCountSemantics = 2;
+const uint32_t kCountSemantics = 3;
 
 }  // namespace harness
