@@ -16,6 +16,8 @@ std::string GivenOptions(const CLI::App& command) {
       if (is_flag) break;
       if (option->nonpositional()) given += ' ';
       given += value.empty() ? "''" : ShellWord(value);
+      // Size has turned it into a number of bytes, and demands a unit.
+      if (option->get_type_name().ends_with(":SIZE")) given += 'B';
     }
   }
   return given;

@@ -56,7 +56,8 @@ CLI::Validator Size() {
       [](std::string& text) -> std::string {
         constexpr double kMost = 1ULL << 40;
         const auto bytes = Parse(
-            text, {{"K", 1 << 10}, {"M", 1 << 20}, {"G", 1 << 30}}, kMost);
+            text, {{"B", 1}, {"K", 1 << 10}, {"M", 1 << 20}, {"G", 1 << 30}},
+            kMost);
         if (!bytes || *bytes < 1) {
           return "must be a size like 64K, 500M or 4G, not '" + text + "'";
         }
