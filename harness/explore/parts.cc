@@ -68,6 +68,25 @@ uint64_t SumOfOperations(std::span<const HistoryEvent> history,
   return sum;
 }
 
+// With leases, a heartbeat's context has the time at which it was sent. The
+// node forgets that time, but reads_are_confirmed needs it.
+void AddReadRounds(const invariants::ReadMemory& reads,
+                   raft::Fingerprint& fingerprint) {
+  fingerprint.Add(reads.rounds.size());
+  for (const uint64_t context : reads.rounds) fingerprint.Add(context);
+  for (const invariants::ReadMemory::Waiting& read : reads.waiting)
+    fingerprint.Add((read.first_round << 32U) | read.own_round);
+  uint64_t echoes = 0;  // A sum does not depend on the order of the names.
+  for (raft::NodeId id = 1; id < reads.echoed.size(); ++id) {
+    if (reads.echoed[id] == 0) continue;
+    raft::Fingerprint one = fingerprint.ForPart();
+    one.AddId(id);
+    one.Add(reads.echoed[id]);
+    echoes += one.Get();
+  }
+  fingerprint.Add(echoes);
+}
+
 }  // namespace
 
 ReplicaPart::ReplicaPart(std::shared_ptr<Member> of) : member(std::move(of)) {
@@ -90,7 +109,10 @@ ReplicaPart::ReplicaPart(std::shared_ptr<Member> of) : member(std::move(of)) {
 }
 
 Added Parts::Add(const std::shared_ptr<Replica>& replica) {
-  const auto add = [&](raft::Fingerprint& f) { replica->AddAllTo(f); };
+  const auto add = [&](raft::Fingerprint& f) {
+    replica->AddAllTo(f);
+    if (replica->reads_by_lease()) AddReadRounds(replica->memory().reads, f);
+  };
   return Intern(replicas, renamings_, Hashing(kReplica, add), [&] {
     ReplicaPart part(replica);
     part.can_fail = replica->CanFail();

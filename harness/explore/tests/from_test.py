@@ -49,6 +49,12 @@ class FromTraceTest(ExploreCase):
                              *sets("timeouts=1 terms=1 in_flight=1 depth=1"))
         self.assertEqual(found["levels"], [1, 7])
 
+    def test_paths_that_send_a_leases_heartbeat_at_other_times_stay_apart(self):
+        start = self.start("RUN option: 3 key: 10", "CAMPAIGN node: 1", "RUN option: 3",
+                           nodes=2, lease_reads=1, check_quorum=511, max_skew=2, lease_margin=4,
+                           heartbeat_tick=3, extended_checks=1)
+        self.explore(0, *start, *sets("timeouts=0 reads=1 ticks=1 transfers=1"))
+
     def test_a_counterexample_runs_from_the_beginning(self):
         self.program = MUTANT
         shortest = self.explore(1, *sets("timeouts=2"))["actions"]
