@@ -50,6 +50,24 @@ bool HasBusySymbolizer(const std::filesystem::path& thread) {
   return false;
 }
 
+volatile sig_atomic_t helper_pid = 0;
+
+void OnStopSignalInHelper(int signal) {
+  if (getpid() == helper_pid) return;
+  std::signal(signal, SIG_DFL);  // The code under test has forked.
+  std::raise(signal);
+}
+
+// The parent ends a helper. A program that the code under test starts would
+// inherit SIG_IGN, but `exec` resets a handler.
+void OutliveStopSignals() {
+  helper_pid = getpid();
+  for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGUSR1}) {
+    if (std::signal(signal, OnStopSignalInHelper) == SIG_IGN)
+      std::signal(signal, SIG_IGN);  // As without isolation.
+  }
+}
+
 // No exception may reach the frames that the child has inherited.
 [[noreturn]] void RunHelper(const std::function<void()>& body) noexcept {
   body();
@@ -85,8 +103,7 @@ HelperProcess::HelperProcess(const std::function<void()>& body)
   if (pid_ != 0) return;
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != parent_) _exit(0);
-  for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGUSR1})
-    std::signal(signal, SIG_IGN);
+  OutliveStopSignals();
   RunHelper(body);
 }
 
