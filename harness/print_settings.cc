@@ -68,9 +68,12 @@ void PrintOptions(const Backend& backend) {
   fmt::print("\n| Option | Values | Meaning |\n|---|---|---|\n");
   for (const Option& option : backend.info().options) {
     fmt::print(
-        "| `{}` | `{}` | {} |\n", option.name,
+        "| `{}` | `{}`{} | {} |\n", option.name,
         fmt::join(option.values | std::views::transform(&Option::Value::text),
                   "`, `"),
+        option.number_max == 0 ? ""
+                               : fmt::format("; or {} to {}", option.number_min,
+                                             option.number_max),
         option.help);
   }
 }
@@ -82,7 +85,9 @@ void PrintSettings() {
       node_sim::OpenNodeBackend(node_sim::ServiceWorkloads()).value();
   fmt::print(
       "\n## The threaded node\n\n[`drive=node`](node-simulation.md) takes the "
-      "core's settings except {}. The value `default` is the library's.\n",
+      "core's settings except {}. The value `default` is the library's. A "
+      "search [scales](testing-your-state-machine.md#large-states) the options "
+      "with a range to a state machine's sizes.\n",
       CoreSettings(*node, /*taken=*/false));
   PrintOptions(*node);
   const auto server = server_sim::OpenServerBackend();

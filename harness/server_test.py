@@ -133,6 +133,16 @@ class ServerTest(unittest.TestCase):
         self.raftproof(0, "replay", short, "--regression", "--other-seeds", 3)
         self.raftproof(0, "run", "--from", short, "--runs", 2)
 
+    def test_a_search_from_a_trace_that_has_ended_continues_before_its_end(self):
+        (self.work / "ended").write_text(
+            'format: 1 setup { name: "drive" is: "server" } actions { verb: TRANSFER } actions { verb: SETTLE } '
+            'subject { name: "kv_server" options { name: "phase" value: "load" } }')
+        search = "run", "--from", "ended", "--runs", 1, "--json"
+        short, long = (self.raftproof(0, *search, "--steps", steps) for steps in (1000, 4000))
+        self.assertIn("action 2 ends the run", short.stderr)
+        self.assertLess(*(json.loads(done.stdout)["measured"]["events per run"]["max"] for done in (short, long)))
+        self.assertIn("use --step 1", self.raftproof(2, *search, "--step", 2).stderr)
+
     def test_a_campaign_notices_a_fix_that_changes_only_the_server(self):
         self.install("planted_server")
         self.campaign(1, "--engines", "server", "--runs", 50, *LOOPS)

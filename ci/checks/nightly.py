@@ -48,6 +48,7 @@ STATISTICS = ("//harness/backends/server:failover_test", "//harness/campaign:gui
               "//harness:server_test", "//invariants/linearizability:shrink_test",
               "//harness/wal:recovery_property_test", "//harness/conformance:log_store_test",
               "//harness:raftproof_test", "//ci/refreshing:common_goals_test",
+              "//harness/node_sim:real_sizes_test",
               *(f"//harness/subject/tests:{name}_test"
                 for name in ("declared_faults", "liveness", "rules", "variations")))
 # Of the tests in raft/cluster/node; by day they have far fewer.

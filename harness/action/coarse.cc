@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "harness/action/host.h"
+#include "harness/action/transfer_watch.h"
 #include "harness/action/work.h"
 
 namespace harness {
@@ -24,7 +25,9 @@ std::optional<Action> FairOrder::Next() const {
 
 bool FairOrder::RunUntilIdle() const {
   constexpr uint64_t kActionsMax = 20'000;
-  for (uint64_t done = 0; done < kActionsMax; ++done) {
+  const TransferWatch transfers(world_);
+  for (uint64_t done = 0;
+       done < kActionsMax || done < kActionsMax + transfers.Actions(); ++done) {
     const std::optional<Action> next = Next();
     if (!next) return true;
     if (!apply_(*next)) return false;

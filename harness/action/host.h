@@ -135,6 +135,8 @@ class Host {
                                           Random& /*random*/) const {
     return {};
   }
+  // True if the run is complete, so that further actions have no effect.
+  virtual bool HasEnded() const { return false; }
   // The checks that the settings switch off.
   virtual std::vector<std::string> unchecked() const { return {}; }
 

@@ -8,6 +8,7 @@
 
 #include "harness/action/host.h"
 #include "harness/action/timeline.h"
+#include "harness/action/workload_counts.h"
 #include "raft/transport/node_messages.h"
 
 namespace raft {
@@ -28,6 +29,21 @@ struct CallCounts {
   // They have met their deadline, although no leader has changed and no link
   // was full.
   uint64_t undisturbed_timeouts = 0;
+};
+
+// Of the snapshots that travel in chunks.
+struct ChunkCounts {
+  uint64_t stored = 0;        // By any follower, each after the previous one.
+  uint64_t per_snapshot = 0;  // Of the largest one that was sent.
+};
+
+// What a user's state machine has returned in one run.
+struct ReturnedResults {
+  WorkloadCounts counts;
+  // Of each command and query, as the reference returns it, in order.
+  std::vector<uint32_t> digests;
+  // The position there of the first one that the violation names.
+  size_t first_named = SIZE_MAX;
 };
 
 // Of threaded nodes with a workload (Capability::kWorkload).
@@ -56,6 +72,12 @@ class WorkloadHost : public Host {
   virtual CallCounts CountCalls(raft::NodeId id) const = 0;
   // True if the member has a directory id that the committed log lacks.
   virtual bool LacksPublishedId(raft::NodeId id) const = 0;
+  // True if a client can send the write again without applying it twice.
+  // REQUIRES: the same.
+  virtual bool MayRepeat(uint64_t command) const = 0;
+  // Null for the library's own workloads. REQUIRES: the same.
+  virtual const ReturnedResults* results() const = 0;
+  virtual ChunkCounts chunks() const = 0;
   // After a violation: runs that may repeat it without a cluster.
   virtual std::vector<CallsRun> AsCalls() const = 0;
 };
@@ -79,6 +101,13 @@ inline const VirtualTimeHost* VirtualTimeOf(const World& world) {
 inline std::vector<std::string> InputsOf(const World& world) {
   const WorkloadHost* const host = WorkloadOf(world);
   return host == nullptr ? std::vector<std::string>() : host->Inputs();
+}
+
+// Null without a user's state machine.
+inline const ReturnedResults* ResultsOf(const World& world) {
+  return world.can(Capability::kWorkload) && WorkloadOf(world) != nullptr
+             ? WorkloadOf(world)->results()
+             : nullptr;
 }
 
 // Only the threaded node has messages of its own.

@@ -19,6 +19,7 @@ STEPS_MAX = 20
 LINES_MAX = 60
 INPUT_LINES_MAX = 8
 LINE_MAX = 2000  # Characters.
+COMMAND_MAX = 200  # Characters, as in harness/flags/printable_length.h.
 
 
 def heading(name: str, record: Record, state: str) -> str:
@@ -69,6 +70,11 @@ def account(store: Store, name: str, record: Record) -> str:
     if not record["inside_atlas"] and wording.OUTSIDE not in explanation:
         lines.append(wording.OUTSIDE_EXPLAINED)
     return printable("\n".join(abridged(line, LINE_MAX) for line in lines).expandtabs())
+
+
+def is_short(command: str) -> bool:
+    """Whether to print the command beside a trace. Paths do not count."""
+    return len(command) - sum(len(word) for word in command.split(" ") if "/" in word) <= COMMAND_MAX
 
 
 def first_run(store: Store, record: Record) -> str:

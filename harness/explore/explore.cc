@@ -109,7 +109,9 @@ class Explorer {
       record.held.resize(std::max(record.held.size(), held.size()));
       for (size_t i = 0; i < held.size(); ++i) record.held[i] += held[i];
     }
-    return CoverageOf(world);
+    RunCoverage coverage = CoverageOf(world);
+    coverage.workload.reset();  // That world has made none of the calls.
+    return coverage;
   }
 
   void RunInOrder() {

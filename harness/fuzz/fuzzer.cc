@@ -119,6 +119,7 @@ int ScheduleFuzzer::Test(std::span<const uint8_t> input) {
     fmt::print(stderr, "cannot simulate: {}\n", played.error().Text());
     std::abort();
   }
+  space_->backend().sizes.Include(played->sizes);
   counts_.AddRun(played->record.actions);
   if (flags_.shapes) ReportGoals(played->record.milestones);
   Trace& trace = played->trace;

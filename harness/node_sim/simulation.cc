@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <memory>
 #include <system_error>
@@ -31,8 +32,12 @@ std::string DescribeStale(const std::string& path, const Trace& trace,
                           const Regression& regression) {
   return fmt::format(
       "{} is stale: {}Search for the bug again. If the trace still fails with "
-      "the bug, set `accepted_no_ops: {}` in it, or run `replay --accept`.",
-      path, Describe(trace, regression), regression.result.no_ops);
+      "the bug, {}run `replay --accept`.",
+      path, Describe(trace, regression),
+      regression.other_results != 0
+          ? ""
+          : fmt::format("set `accepted_no_ops: {}` in it, or ",
+                        regression.result.no_ops));
 }
 
 }  // namespace
@@ -107,9 +112,11 @@ SimulationResult ReplayTrace(const Workload& workload, const std::string& path,
   if (const auto& error = (*backend)->error()) return WithError(result, *error);
   result.runs = 1;
   result.actions = trace->actions.size();
-  if (regression.verdict == Regression::Verdict::kInapplicable) {
+  if (regression.is_stale()) {
+    const uint64_t no_ops = regression.result.no_ops;
     result.stale_actions =
-        regression.result.no_ops - regression.accepted_no_ops;
+        no_ops - std::min(no_ops, regression.accepted_no_ops);
+    result.stale_results = regression.other_results;
     const std::string text = DescribeStale(path, *trace, regression);
     fmt::print(stderr, "raftproof: {}\n", text);
     if (options.fail_if_stale) result.error = text;

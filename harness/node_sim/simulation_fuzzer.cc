@@ -1,6 +1,7 @@
 // The functions of simulation.h for libFuzzer.
 #include <cstddef>
 #include <cstdint>
+#include <utility>
 
 #include "harness/fuzz/fuzzer.h"
 #include "harness/node_sim/node_space.h"
@@ -9,20 +10,32 @@
 namespace harness {
 namespace {
 
-ScheduleFuzzer FuzzerOf(const Workload& workload) {
-  return {"simulation", node_sim::MakeNodeSpace({workload})};
+// A fuzzer for one call. Its mutations draw limits for the sizes that the
+// earlier inputs have shown, and each input holds its own limits.
+template <typename Use>
+auto WithFuzzer(const Workload& workload, const Use& use) {
+  static WorkloadSizes seen;
+  auto space = node_sim::MakeNodeSpace({workload});
+  WorkloadSizes& sizes = space->backend().sizes = seen;
+  ScheduleFuzzer fuzzer("simulation", std::move(space));
+  const auto result = use(fuzzer);
+  seen = sizes;
+  return result;
 }
 
 }  // namespace
 
 void FuzzSimulation(const Workload& workload, const uint8_t* data,
                     size_t size) {
-  FuzzerOf(workload).Test({data, size});
+  WithFuzzer(workload,
+             [&](ScheduleFuzzer& fuzzer) { return fuzzer.Test({data, size}); });
 }
 
 size_t MutateSimulation(const Workload& workload, uint8_t* data, size_t size,
                         size_t size_max, unsigned int seed) {
-  return FuzzerOf(workload).Mutate({data, size_max}, size, seed);
+  return WithFuzzer(workload, [&](ScheduleFuzzer& fuzzer) {
+    return fuzzer.Mutate({data, size_max}, size, seed);
+  });
 }
 
 }  // namespace harness

@@ -38,10 +38,14 @@ struct SimulationOptions {
   // Begins with a short search over calls of the state machine alone, unless
   // `vary` is set.
   bool calls_first = true;
+  // Without `check`, `model` and `properties`, a search in which no result ever
+  // varies is inconclusive. This lets it pass.
+  bool allow_constant_results = false;
 };
 
 struct ReplayOptions {
-  // Makes a stale trace an error. See SimulationResult::stale_actions.
+  // Makes a stale trace an error. See SimulationResult::stale_actions and
+  // `stale_results`.
   bool fail_if_stale = false;
 };
 
@@ -79,6 +83,9 @@ struct SimulationResult {
   bool passed = false;
   // Those of the state machine alone, which `runs` and `actions` omit.
   uint64_t calls = 0;
+  // As `stale_actions`: how many results of commands and queries differ from
+  // the recorded ones.
+  uint64_t stale_results = 0;
 
   explicit operator bool() const {
     return passed && error.empty() && invariant.empty();

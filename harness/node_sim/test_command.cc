@@ -61,6 +61,8 @@ void AddTestOptions(CLI::App& app, SimulationOptions& options) {
   app.add_flag_callback(
       "--no-calls-first", [&options] { options.calls_first = false; },
       "do not begin with calls of the state machine alone");
+  app.add_flag("--allow-constant-results", options.allow_constant_results,
+               "pass even if no result ever varies");
   app.add_option("--watchdog", options.watchdog_seconds,
                  "time after which an action counts as a hang")
       ->transform(Time());

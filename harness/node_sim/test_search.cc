@@ -5,15 +5,16 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
-#include <stdexcept>
 
 #include "harness/action/check_properties.h"
 #include "harness/action/crash/isolation.h"
 #include "harness/flags/plural.h"
+#include "harness/flags/printable_length.h"
 #include "harness/flags/terminal.h"
-#include "harness/run/guide/guide.h"
+#include "harness/run/campaign.h"
 #include "harness/run/minimized.h"
 #include "harness/trace/watchdog.h"
+#include "harness/world/printable.h"
 
 namespace harness {
 namespace {
@@ -31,29 +32,27 @@ std::string HowToRepeat(const RunSpec& run) {
 }
 
 // Minimizing takes far less time if a short run has the same violation.
-Trace ShortestFailure(Runner& runner, RunSpec run, const RunResult& failed,
-                      double seconds) {
+Trace ShortestFailure(const std::shared_ptr<Backend>& backend, RunSpec run,
+                      const Fallen& failed, double seconds) {
   constexpr uint64_t kShortSteps = 300;
   constexpr int kShortRuns = 200;
-  if (!failed.trace || !failed.violation) {
-    throw std::logic_error("a failing run has no trace");
-  }
-  Trace shortest = *failed.trace;
-  const std::string signature = SignatureOf(*failed.violation);
+  Trace shortest = failed.trace;
+  if (IsCallsOnly(shortest)) return shortest;
   const size_t prefix = run.from ? run.from->actions.size() : 0;
   run.steps = kShortSteps;
+  const MakeRun make_run = RunsOfStrategies(backend);
   minimize::Budget budget(kReplaysInATest, seconds, nullptr);
   for (int i = 0;
        i < kShortRuns && shortest.actions.size() > prefix + kShortSteps + 1;
        ++i) {
     if (!budget.Proceed(shortest.actions.size())) break;
     ++run.seed;
-    const raft::Result<RunResult> done = runner.Run(run);
+    const raft::Result<RunResult> done = make_run(run, nullptr);
     if (!done) continue;
     const auto& recorded = done->trace;
     if (!recorded) continue;
     const Trace& trace = *recorded;
-    if (trace.violation && SignatureOf(*trace.violation) == signature)
+    if (trace.violation && SignatureOf(*trace.violation) == failed.signature)
       shortest = trace;
   }
   return shortest;
@@ -72,124 +71,66 @@ uint64_t SeedOffsetOfTestRun() {
   return 0;
 }
 
-class TestSearch {
- public:
-  // The references outlive it.
-  TestSearch(const std::shared_ptr<Backend>& backend, RunSpec run,
-             const SimulationOptions& options, SimulationResult& result)
-      : backend_(backend),
-        run_(std::move(run)),
-        options_(options),
-        result_(result),
-        record_(BeginRecord(
-            *backend,
-            run_.from ? ClusterOf(*run_.from).settings : run_.settings,
-            run_.pinned)),
-        watchdog_({.folder = FailureDirectory(options.out),
-                   .limit_option = "watchdog_seconds",
-                   .advice = run_.from || options.isolate
-                                 ? ""
-                                 : "add .isolate = true to get a stack and a "
-                                   "short trace"}) {}
-
-  SearchRecord Search() {
-    raft::Result<void> done = Configure();
-    if (done) done = SearchCalls();
-    if (done) done = SearchClusters();
-    if (done) {
-      record_.stopped.clear();
-    } else {
-      result_ = WithError(result_, done.error());
-    }
-    return std::move(record_);
+raft::Result<CampaignSpec> SpecOf(const std::shared_ptr<Backend>& backend,
+                                  RunSpec run,
+                                  const SimulationOptions& options) {
+  if (options.runs == 0 || options.steps == 0) {
+    return raft::Fail(raft::ErrorCode::kBadConfig,
+                      "`runs` and `steps` must be at least 1");
   }
-
- private:
-  raft::Result<void> Configure() {
-    if (options_.runs == 0 || options_.steps == 0) {
-      return raft::Fail(raft::ErrorCode::kBadConfig,
-                        "`runs` and `steps` must be at least 1");
-    }
-    if (options_.isolate)
-      run_.settings.isolation_ms = HangMilliseconds(options_.watchdog_seconds);
-    run_.steps = options_.steps;
-    run_.calls_first = options_.calls_first;
-    if (!options_.vary.empty()) {
-      const raft::Result<RunRecipe> recipe = ParseRecipe(options_.vary);
-      if (!recipe) return std::unexpected(recipe.error());
-      run_.parent = std::make_shared<RunRecipe>(*recipe);
-    }
-    // The runs of calls would not notice an invalid setting.
-    Random random(FirstSeed(options_));
-    const raft::Result<Cluster> cluster = DrawCluster(*backend_, run_, random);
-    if (!cluster) return std::unexpected(cluster.error());
-    return {};
+  if (options.isolate)
+    run.settings.isolation_ms = HangMilliseconds(options.watchdog_seconds);
+  run.seed = FirstSeed(options);
+  run.steps = options.steps;
+  run.calls_first = options.calls_first;
+  if (!options.vary.empty()) {
+    const raft::Result<RunRecipe> recipe = ParseRecipe(options.vary);
+    if (!recipe) return std::unexpected(recipe.error());
+    run.parent = std::make_shared<RunRecipe>(*recipe);
   }
+  CampaignSpec spec;
+  spec.runs = options.runs;
+  spec.until_violation = true;
+  spec.watched = true;
+  spec.watchdog_seconds = options.watchdog_seconds;
+  spec.watchdog = {
+      .folder = FailureDirectory(options.out),
+      .limit_option = "watchdog_seconds",
+      .advice = run.from || options.isolate
+                    ? ""
+                    : "add .isolate = true to get a stack and a short trace"};
+  spec.command_of = HowToRepeat;
+  spec.backends.usual = [backend] { return backend; };
+  spec.requires_goals = false;
+  spec.allows_constant_results = options.allow_constant_results;
+  if (options.guided) spec.guide.emplace();
+  spec.first = std::move(run);
+  return spec;
+}
 
-  raft::Result<void> SearchCalls() {
-    const uint64_t runs =
-        CountRunsOfCalls(*backend_, run_,
-                         std::min<uint64_t>(options_.runs, UINT32_MAX) *
-                             std::min<uint64_t>(options_.steps, UINT32_MAX));
-    for (uint64_t i = 0; i < runs && record_.violations == 0; ++i) {
-      run_.seed = FirstSeed(options_) + i;
-      const raft::Result<RunResult> done = Run(RunOfCalls(run_));
-      if (!done) return std::unexpected(done.error());
-      result_.calls += done->record.actions;
-      ReportIfViolated(*done);
-    }
-    return {};
+void ReportFailure(const std::shared_ptr<Backend>& backend,
+                   const CampaignSpec& spec, const Fallen& failed,
+                   const SimulationOptions& options, SimulationResult& result) {
+  RunSpec run = spec.first;
+  result.seed = run.seed = failed.seed;
+  run.parent = failed.parent;
+  if (run.parent) result.vary = ToText(*run.parent);
+  std::string again = HowToRepeat(run);
+  if (IsShortCommand(again)) {
+    fmt::print(stderr, "A run failed; run it again: {}\n", again);
+  } else {
+    again = "the command `minimize` with the full trace";
   }
-
-  raft::Result<void> SearchClusters() {
-    Guide guide;
-    const bool guided = options_.guided && run_.parent == nullptr;
-    while (result_.runs < options_.runs && record_.violations == 0) {
-      run_.seed = FirstSeed(options_) + result_.runs;
-      if (guided) run_.parent = guide.Select(run_.seed);
-      const raft::Result<RunResult> done = Run(run_);
-      if (!done) return std::unexpected(done.error());
-      ++result_.runs;
-      result_.actions += done->record.actions;
-      result_.undecided += done->record.undecided;
-      record_.coverage.Add(done->coverage);
-      guide.Add(*done);
-      ReportIfViolated(*done);
-    }
-    return {};
-  }
-
-  raft::Result<RunResult> Run(const RunSpec& run) {
-    watchdog_.Watch(
-        "the simulation", HowToRepeat(run_),
-        options_.watchdog_seconds.value_or(DefaultWatchdogSeconds(run.steps)));
-    raft::Result<RunResult> done = runner_.Run(run);
-    if (done && record_.nondeterminism.empty())
-      record_.nondeterminism = done->repetition.nondeterminism;
-    return done;
-  }
-
-  void ReportIfViolated(const RunResult& done) {
-    if (!done.violation) return;
-    ++record_.violations;
-    result_.seed = run_.seed;
-    if (run_.parent) result_.vary = ToText(*run_.parent);
-    fmt::print(stderr, "A run failed; run it again: {}\n", HowToRepeat(run_));
-    Trace trace = done.trace.value_or(Trace());
-    trace.backend = backend_;
-    ReportViolation(trace, *done.violation, options_, result_, [&] {
-      return ShortestFailure(runner_, run_, done, options_.minimize_seconds);
-    });
-  }
-
-  const std::shared_ptr<Backend>& backend_;
-  RunSpec run_;
-  const SimulationOptions& options_;
-  SimulationResult& result_;
-  SearchRecord record_;
-  Runner runner_{[this] { return backend_; }};
-  Watchdog watchdog_;
-};
+  Watchdog watchdog(spec.watchdog);
+  watchdog.Watch(
+      "the minimization", again,
+      options.watchdog_seconds.value_or(DefaultWatchdogSeconds(run.steps)));
+  Trace trace = failed.trace;
+  trace.backend = backend;
+  ReportViolation(trace, failed.violation, options, result, [&] {
+    return ShortestFailure(backend, run, failed, options.minimize_seconds);
+  });
+}
 
 }  // namespace
 
@@ -246,14 +187,15 @@ void ReportViolation(Trace trace, const invariants::Violation& violation,
       fmt::format("{}-{}{}", result.invariant,
                   IsCallsOnly(trace) ? "calls-" : "", result.seed));
   result.trace_path = full.value_or("");
-  fmt::print(stderr, "{} violated with seed {}: {}\n  {}: {}\n",
-             result.invariant, result.seed, result.evidence,
-             full ? "full trace" : "cannot write the trace",
+  fmt::print(stderr, "{} violated with seed {}\n  {}: {}\n", result.invariant,
+             result.seed, full ? "full trace" : "cannot write the trace",
              full ? *full : std::string(full.error().Text()));
   if (!trace.violation) {
-    fmt::print(stderr,
-               "  it did not recur when the run was repeated, so the workload "
-               "is not deterministic\n");
+    fmt::print(
+        stderr,
+        "  {}\n  it did not recur when the run was repeated, so the workload "
+        "is not deterministic\n",
+        Printable(result.evidence, SIZE_MAX));
     return;
   }
   fmt::print(stderr, "Minimizing {} actions ...\n", trace.actions.size());
@@ -285,7 +227,23 @@ uint64_t FirstSeed(const SimulationOptions& options) {
 SearchRecord SearchInTest(const std::shared_ptr<Backend>& backend, RunSpec run,
                           const SimulationOptions& options,
                           SimulationResult& result) {
-  return TestSearch(backend, std::move(run), options, result).Search();
+  const raft::Result<CampaignSpec> spec =
+      SpecOf(backend, std::move(run), options);
+  raft::Result<CampaignResult> searched =
+      spec ? RunCampaign(
+                 *spec, [](const Fallen&) {}, [](const CampaignResult&) {})
+           : std::unexpected(spec.error());
+  if (!searched) {
+    result = WithError(result, searched.error());
+    return {};
+  }
+  result.runs = searched->runs;
+  result.actions = searched->actions;
+  result.calls = searched->calls.actions;
+  result.undecided = searched->record.coverage.undecided();
+  for (const Fallen& failed : searched->fallen)
+    ReportFailure(backend, *spec, failed, options, result);
+  return std::move(searched->record);
 }
 
 void ConcludeSearch(const SearchRecord& record,

@@ -18,6 +18,36 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
+// What one thread uses for the runs on one backend, from the first of them on.
+struct Lane {
+  const OpenBackend& open;
+  std::shared_ptr<Backend> backend = nullptr;
+  MakeRun make_run = nullptr;
+};
+
+uint64_t ActionsAtMost(const CampaignSpec& spec) {
+  const uint64_t runs = std::min<uint64_t>(spec.runs, UINT32_MAX);
+  const uint64_t steps = std::min<uint64_t>(spec.first.steps, UINT32_MAX);
+  return std::min(runs == 0 ? UINT64_MAX : runs * steps,
+                  spec.actions == 0 ? UINT64_MAX : spec.actions);
+}
+
+// An error if the settings are invalid, which no run of calls would notice.
+raft::Result<SearchRecord> BeginRecord(const Backend& backend,
+                                       const CampaignSpec& spec) {
+  const RunSpec& first = spec.first;
+  Random random(first.seed);
+  const raft::Result<Cluster> cluster = DrawCluster(backend, first, random);
+  if (!cluster) return std::unexpected(cluster.error());
+  SearchRecord record =
+      first.from ? BeginRecord(backend, *cluster, first.pinned)
+                 : BeginRecord(backend, first.settings, first.pinned);
+  record.needs_varying_results =
+      !spec.allows_constant_results && backend.properties.empty() &&
+      backend.Lacks("workload_check") && backend.Lacks("linearizability");
+  return record;
+}
+
 // What the threads share.
 class Campaign {
  public:
@@ -29,52 +59,92 @@ class Campaign {
         on_progress_(on_progress),
         started_(Clock::now()),
         next_seed_(spec.first.seed) {
-    result_.guide = spec.guide;
-    result_.record = spec.request;
+    result_.guide = spec.guide.value_or(Guide());
+  }
+
+  raft::Result<CampaignResult> Run() {
+    const auto backend = spec_.backends.usual();
+    if (!backend) return std::unexpected(backend.error());
+    raft::Result<SearchRecord> record = BeginRecord(**backend, spec_);
+    if (!record) return std::unexpected(record.error());
+    result_.record = *std::move(record);
+    std::optional<Watchdog> watchdog;
+    if (spec_.watched) watchdog.emplace(spec_.watchdog);
+    if ((*backend)->TestsAStateMachine()) SearchCalls(*backend, watchdog);
+    std::vector<std::jthread> threads;
+    for (uint64_t i = 1; i < spec_.jobs; ++i) {
+      threads.emplace_back([this] {
+        std::optional<Watchdog> own;
+        if (spec_.watched) own.emplace(spec_.watchdog);
+        Work(nullptr, own);
+      });
+    }
+    Work(*backend, watchdog);
+    watchdog.reset();
+    threads.clear();
+    return Finish();
+  }
+
+ private:
+  static double Since(Clock::time_point began) {
+    return std::chrono::duration<double>(Clock::now() - began).count();
   }
 
   // Ends at the first violation. Under a time limit it takes a small share.
-  void SearchCalls() {
+  void SearchCalls(const std::shared_ptr<Backend>& backend,
+                   std::optional<Watchdog>& watchdog) {
     constexpr int kTimeOneIn = 20;
-    if (spec_.runs_of_calls == 0) return;
-    Runner runner(spec_.backends.usual);
-    std::optional<Watchdog> watchdog;
-    if (spec_.watched) watchdog.emplace(spec_.watchdog);
-    for (RunSpec run = spec_.first; result_.calls.runs < spec_.runs_of_calls;
-         ++run.seed) {
-      if (watchdog) Watch(*watchdog, run);
-      const auto done = runner.Run(RunOfCalls(run), spec_.interrupted);
+    const uint64_t runs =
+        CountRunsOfCalls(*backend, spec_.first, ActionsAtMost(spec_));
+    RunSpec run = spec_.first;
+    Watch(watchdog, run);
+    // Its runner would keep no trace of a violation that it has seen before.
+    const auto measured =
+        RunsOfStrategies(backend)(MeasuringRun(run), spec_.interrupted);
+    if (!measured) return Fail(measured.error());
+    AddCalls(run, *measured);
+    sizes_ = measured->coverage.workload.value_or(WorkloadCounts()).largest;
+    const MakeRun make_run = RunsOfStrategies(backend);
+    for (; result_.calls.runs < runs; ++run.seed) {
+      Watch(watchdog, run);
+      const auto done = make_run(RunOfCalls(run, sizes_), spec_.interrupted);
       if (!done) return Fail(done.error());
       ++result_.calls.runs;
       result_.calls.actions += done->record.actions;
       result_.seconds = result_.calls.seconds = Since(started_);
-      AddHangsAndNondeterminism(run, *done);
-      if (done->violation) return AddViolationOfCalls(run, *done);
+      AddCalls(run, *done);
+      if (done->violation) return AddViolationOfCalls(*backend, run, *done);
       if (done->cut_short ||
           (spec_.time.count() != 0 &&
            (Clock::now() - started_) * kTimeOneIn >= spec_.time))
-        return;
+        break;
     }
+    if (!measured->violation) return;
+    if (runs != 0) return AddViolationOfCalls(*backend, spec_.first, *measured);
+    result_.record.restrictions.push_back(fmt::format(
+        "calls of the state machine alone violate {}; a search that begins "
+        "with them reports it",
+        measured->violation->invariant));
   }
 
-  void Work() {
-    Runner usual(spec_.backends.usual);
-    Runner occasional(spec_.backends.occasional);
-    std::optional<Watchdog> watchdog;
-    if (spec_.watched) watchdog.emplace(spec_.watchdog);
+  // `backend` is the usual one, or null.
+  void Work(std::shared_ptr<Backend> backend,
+            std::optional<Watchdog>& watchdog) {
+    Lane usual = {spec_.backends.usual, std::move(backend)};
+    Lane occasional = {spec_.backends.occasional};
     while (const auto seed = NextSeed()) {
       RunSpec run = spec_.first;
       run.seed = *seed;
       run.keeps_actions = !spec_.inputs.empty();
       run.looks = spec_.first.looks && Discovery::Looks(*seed);
-      if (run.guided && run.parent == nullptr) {
+      if (spec_.guide && run.parent == nullptr) {
         const std::scoped_lock lock(mutex_);
         run.parent = result_.guide.Select(*seed);
       }
-      if (watchdog) Watch(*watchdog, run);
+      Watch(watchdog, run);
       const auto began = Clock::now();
-      Runner& runner = spec_.backends.IsOccasional(*seed) ? occasional : usual;
-      raft::Result<RunResult> result = runner.Run(run, spec_.interrupted);
+      const raft::Result<RunResult> result =
+          RunIn(spec_.backends.IsOccasional(*seed) ? occasional : usual, run);
       if (!result) return Fail(result.error());
       if (!spec_.inputs.empty() &&
           result->capabilities.Has(Capability::kValues)) {
@@ -88,13 +158,22 @@ class Campaign {
     }
   }
 
+  raft::Result<RunResult> RunIn(Lane& lane, const RunSpec& run) const {
+    if (lane.make_run == nullptr) {
+      const auto opened = lane.backend ? lane.backend : lane.open();
+      if (!opened) return CutShortIfStopped(std::unexpected(opened.error()));
+      (*opened)->sizes = sizes_;
+      lane.make_run = spec_.source(*opened);
+    }
+    return CutShortIfStopped(lane.make_run(run, spec_.interrupted));
+  }
+
   raft::Result<CampaignResult> Finish() {
     if (error_) return std::unexpected(*error_);
     result_.seconds = Since(started_);
     result_.missing = result_.expected.Missing(result_.milestones);
     SearchRecord& record = result_.record;
     record.violations = result_.violations;
-    record.nondeterminism = result_.nondeterminism;
     for (const invariants::Milestone goal : result_.missing) {
       record.unmet.emplace_back(invariants::Name(goal));
     }
@@ -104,25 +183,27 @@ class Campaign {
     return std::move(result_);
   }
 
- private:
-  static double Since(Clock::time_point began) {
-    return std::chrono::duration<double>(Clock::now() - began).count();
+  void AddCalls(const RunSpec& run, const RunResult& done) {
+    result_.record.coverage.Add({.undecided = done.coverage.undecided,
+                                 .workload = done.coverage.workload});
+    AddHangsAndNondeterminism(run, done);
   }
 
   // A search needs so many actions to include these runs of calls.
-  void AddViolationOfCalls(const RunSpec& run, const RunResult& done) {
+  void AddViolationOfCalls(const Backend& backend, const RunSpec& run,
+                           const RunResult& done) {
     AddViolation(run, done);
-    const auto backend = spec_.backends.usual();
-    if (!backend) return Fail(backend.error());
-    for (Fallen& fallen : result_.fallen) {
-      fallen.actions_to_find =
-          result_.calls.runs * (*backend)->ActionsPerRunOfCalls();
-    }
+    result_.fallen.back().actions_to_find =
+        result_.calls.runs * backend.ActionsPerRunOfCalls();
   }
 
-  void Watch(Watchdog& watchdog, const RunSpec& run) const {
-    watchdog.Watch(
-        "the run", ReproduceCommand(run, spec_.inputs, spec_.watchdog_seconds),
+  void Watch(std::optional<Watchdog>& watchdog, const RunSpec& run) const {
+    if (!watchdog) return;
+    watchdog->Watch(
+        "the run",
+        spec_.command_of
+            ? spec_.command_of(run)
+            : ReproduceCommand(run, spec_.inputs, spec_.watchdog_seconds),
         spec_.watchdog_seconds.value_or(DefaultWatchdogSeconds(run.steps)));
   }
 
@@ -159,7 +240,6 @@ class Campaign {
     spent.actions += done.record.actions;
     spent.seconds += seconds;
     result_.no_ops += done.record.no_ops;
-    result_.undecided += done.record.undecided;
     result_.committed += done.record.highest_commit;
     result_.milestones += done.record.milestones;
     if (done.setup.total() > result_.largest.total()) {
@@ -173,7 +253,7 @@ class Campaign {
     // The rates behind the required goals are those of fresh draws.
     if (spec_.requires_goals && !run.parent) AddExpected(run, done);
     if (run.parent) ++result_.variations;
-    if (run.guided) result_.guide.Add(done);
+    if (spec_.guide) result_.guide.Add(done);
     if (run.looks) result_.discovery.Add(run.seed, done.features);
     result_.seconds = Since(started_);
     if (done.violation) AddViolation(run, done);
@@ -203,8 +283,8 @@ class Campaign {
     hangs_ = done.hung ? hangs_ + 1 : 0;
     result_.stopped_by_hangs |= hangs_ >= kHangsInARowMax;
     const std::string& seen = done.repetition.nondeterminism;
-    if (result_.nondeterminism.empty() && !seen.empty()) {
-      result_.nondeterminism =
+    if (result_.record.nondeterminism.empty() && !seen.empty()) {
+      result_.record.nondeterminism =
           fmt::format("in the run with seed {}, {}", run.seed, seen);
     }
   }
@@ -250,6 +330,7 @@ class Campaign {
   const std::function<void(const Fallen&)>& on_fallen_;
   const std::function<void(const CampaignResult&)>& on_progress_;
   const Clock::time_point started_;
+  WorkloadSizes sizes_;  // Constant once there are several threads.
   std::mutex mutex_;
   // Guarded by the mutex:
   uint64_t next_seed_;
@@ -261,19 +342,17 @@ class Campaign {
 
 }  // namespace
 
+MakeRun RunsOfStrategies(std::shared_ptr<Backend> backend) {
+  const auto runner = std::make_shared<Runner>(
+      [backend = std::move(backend)] { return backend; });
+  return std::bind_front(&Runner::Run, runner);
+}
+
 raft::Result<CampaignResult> RunCampaign(
     const CampaignSpec& spec,
     const std::function<void(const Fallen&)>& on_fallen,
     const std::function<void(const CampaignResult&)>& on_progress) {
-  Campaign campaign(spec, on_fallen, on_progress);
-  campaign.SearchCalls();
-  std::vector<std::jthread> threads;
-  for (uint64_t i = 1; i < spec.jobs; ++i) {
-    threads.emplace_back([&campaign] { campaign.Work(); });
-  }
-  campaign.Work();
-  threads.clear();
-  return campaign.Finish();
+  return Campaign(spec, on_fallen, on_progress).Run();
 }
 
 raft::Result<bool> StoreAsInput(const std::string& folder, const RunSpec& run,

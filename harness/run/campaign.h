@@ -1,4 +1,5 @@
-// Campaign: many runs on several threads, and what came of them.
+// Campaign: many runs on several threads, and what came of them. It is the one
+// loop over seeds, for `run`, `rapidcheck`, Simulate and a scenario's Fuzz.
 #pragma once
 
 #include <atomic>
@@ -24,6 +25,13 @@
 
 namespace harness {
 
+// Makes one run, as Runner::Run does. It belongs to one thread and backend.
+using MakeRun = std::function<raft::Result<RunResult>(
+    const RunSpec&, const std::atomic<bool>* interrupted)>;
+
+// The source of actions of all searches but RapidCheck's.
+MakeRun RunsOfStrategies(std::shared_ptr<Backend> backend);
+
 struct CampaignSpec {
   // Later runs take the seeds after its own. If it looks, those do that
   // Discovery says.
@@ -41,12 +49,17 @@ struct CampaignSpec {
   bool watched = false;
   std::optional<double> watchdog_seconds;  // Empty: the default limit.
   WatchdogOptions watchdog;
-  SearchRecord request;  // See BeginRecord.
+  // For a watchdog's report. Null: ReproduceCommand.
+  std::function<std::string(const RunSpec&)> command_of;
   BackendMix backends;
+  // Where the actions of the clusters' runs come from.
+  std::function<MakeRun(std::shared_ptr<Backend>)> source = RunsOfStrategies;
   // False for another Raft or state machine, whose rates nobody has measured.
   bool requires_goals = true;
-  Guide guide;  // What a guided campaign knows at its start.
-  uint64_t runs_of_calls = 0;  // See CountRunsOfCalls.
+  bool allows_constant_results = false;  // See SearchRecord.
+  // If set, most runs vary a recipe that it selects. It knows this at the
+  // start.
+  std::optional<Guide> guide;
 };
 
 // A campaign stops after this many runs in a row in which its subject hung.
@@ -79,9 +92,6 @@ struct CampaignResult {
   uint64_t runs = 0;  // Their seeds follow one another, from the first on.
   uint64_t actions = 0;
   uint64_t no_ops = 0;
-  // Parts of histories that the check at the end of a run left undecided: what
-  // clients saw in them may or may not be linearizable.
-  uint64_t undecided = 0;
   std::map<std::string_view, Spent> by_strategy;
   Setup largest;           // Of the setups, the one with the most nodes.
   uint64_t committed = 0;  // The highest commit index of each run, added up.
@@ -97,7 +107,6 @@ struct CampaignResult {
   bool interrupted = false;  // Less was done than was asked for.
   uint64_t runs_outside_fault_model = 0;
   std::set<std::string_view> outside_fault_model;  // The reasons of those runs.
-  std::string nondeterminism;  // The first that a subject showed.
   bool stopped_by_hangs = false;
   Guide guide;
   uint64_t variations = 0;  // The runs that had a parent.

@@ -130,7 +130,7 @@ std::string Counters(const CampaignReport& report) {
     const auto milestone = static_cast<Milestone>(i);
     count(invariants::Name(milestone), result.milestones.Count(milestone));
   }
-  count("histories undecided", result.undecided);
+  count("histories undecided", result.record.coverage.undecided());
   return text;
 }
 
@@ -210,9 +210,9 @@ std::string Verdict(const CampaignReport& report) {
                         Bad("COVERAGE GOAL NEVER REACHED"),
                         invariants::Name(milestone));
   }
-  if (!report.result.nondeterminism.empty()) {
+  if (!report.result.record.nondeterminism.empty()) {
     text += fmt::format("{}: {}\n", Bad("THE SUBJECT IS NOT DETERMINISTIC"),
-                        report.result.nondeterminism);
+                        report.result.record.nondeterminism);
   }
   if (report.result.violations != 0) return text + Fell(report);
   return text + VerdictLine(Judge(report.result.record));
@@ -323,8 +323,8 @@ void AddSubject(const SubjectStats& subject, const CampaignResult& result,
       {"harness_cpu_seconds", subject.harness_cpu_seconds},
       {"subject_cpu_seconds", subject.subject_cpu_seconds}};
   json["nondeterminism"] = nullptr;
-  if (!result.nondeterminism.empty())
-    json["nondeterminism"] = result.nondeterminism;
+  if (!result.record.nondeterminism.empty())
+    json["nondeterminism"] = result.record.nondeterminism;
   json["stopped"] = nullptr;
   if (result.stopped_by_hangs) json["stopped"] = kStoppedByHangs;
 }
@@ -401,7 +401,7 @@ nlohmann::json JsonOf(const CampaignReport& report) {
   }
   if (report.spec.first.looks) json["discovery"] = JsonOf(result.discovery);
   if (report.subject) AddSubject(*report.subject, result, json);
-  json["undecided_histories"] = result.undecided;
+  json["undecided_histories"] = result.record.coverage.undecided();
   return json;
 }
 

@@ -1,4 +1,3 @@
-#include <algorithm>
 #include <utility>
 
 #include "harness/run/run.h"
@@ -53,8 +52,7 @@ raft::Result<Cluster> DrawCluster(const Backend& backend, const RunSpec& spec,
   cluster->setup = varied.setup;
   // A newer version of a subject may have dropped a value.
   for (size_t i = 0; i < info.options.size(); ++i) {
-    if (std::ranges::count(info.options[i].values, varied.options[i].second,
-                           &Option::Value::text) > 0) {
+    if (info.options[i].Takes(varied.options[i].second)) {
       cluster->settings.options[i] = std::move(varied.options[i]);
     }
   }

@@ -207,9 +207,10 @@ int RunRegression(const Options& options, const Trace& trace) {
       Judge(RecordOf(trace, regression, /*tolerates_stale=*/true)).kind ==
           SearchVerdict::Kind::kPassed;
   if (accepts) {
-    const auto written = AcceptNoOps(options.path, regression.result.no_ops);
+    const auto written = AcceptReplay(options.path, regression.result);
     if (!written) return Refuse(written.error());
     regression.accepted_no_ops = regression.result.no_ops;
+    regression.other_results = 0;
     regression.verdict = Verdict::kPassed;
   }
   const SearchRecord record = RecordOf(trace, regression);
@@ -220,18 +221,19 @@ int RunRegression(const Options& options, const Trace& trace) {
                             {"seeds", regression.seeds},
                             {"jitter_seed", regression.jitter_seed},
                             {"accepted_no_ops", regression.accepted_no_ops},
-                            {"inapplicable", regression.inapplicable}};
+                            {"inapplicable", regression.inapplicable},
+                            {"other_results", regression.other_results}};
     AddRecord(record, report);
     ShowJson(trace, regression.result, {}, report);
   } else {
     fmt::print("{}{}", Describe(trace, regression),
                OmissionsText(verdict, TerminalWidth()));
     if (!regression.result.violation && verdict.exit_code != 0 &&
-        regression.verdict != Verdict::kInapplicable)
+        !regression.is_stale())
       fmt::print("{}", VerdictLine(verdict));
     if (accepts) fmt::print("updated {}\n", options.path);
     if (options.accept && !accepts) fmt::print("the trace is not accepted\n");
-    if (regression.verdict == Verdict::kInapplicable) {
+    if (regression.is_stale()) {
       fmt::print(
           "The bug may remain. If a search with `run` does not find it, "
           "use --accept.\n");
@@ -285,9 +287,10 @@ void AddRegressionOptions(CLI::App& replay, Options& options) {
       "--regression", options.regression,
       "test changed code: ignore the fingerprints, also try other seeds of the "
       "nodes, and count the actions that are not applicable");
-  CLI::Option* accept = replay.add_flag(
-      "--accept", options.accept,
-      "as --regression; without a violation, store that count in the trace");
+  CLI::Option* accept =
+      replay.add_flag("--accept", options.accept,
+                      "as --regression; without a violation, store that count "
+                      "and the results of a state machine in the trace");
   replay
       .add_option("--other-seeds", options.other_seeds,
                   "how many other seeds --regression tries")
@@ -312,8 +315,9 @@ void AddReplayCommand(CLI::App& app, int& exit_code,
       app.add_subcommand("replay", "replay a trace and check the invariants");
   replay->footer(
       "With --regression, a replay diverges if another invariant is violated "
-      "than the recorded one, or if more actions are not applicable than were "
-      "accepted.\n\n"
+      "than the recorded one, if more actions are not applicable than were "
+      "accepted, or if a state machine has other results than the recorded "
+      "ones.\n\n"
       "Exit codes: 0 no violation, 1 a violation, 2 bad usage or input, 3 the "
       "replay diverged: the violation, a state or a counter differs from the "
       "recorded one.");

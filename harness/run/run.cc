@@ -178,7 +178,10 @@ std::optional<invariants::Violation> Runner::Step(World& world,
 
 raft::Result<RunResult> Runner::Run(const RunSpec& spec,
                                     const std::atomic<bool>* interrupted) {
-  raft::Result<RunResult> result = RunOnce(spec, interrupted);
+  return CutShortIfStopped(RunOnce(spec, interrupted));
+}
+
+raft::Result<RunResult> CutShortIfStopped(raft::Result<RunResult> result) {
   if (result || result.error().code != raft::ErrorCode::kStopped) return result;
   RunResult unfinished;
   unfinished.cut_short = true;

@@ -120,6 +120,9 @@ class Runner {
   std::vector<Action> actions_;
 };
 
+// Turns the error of an interruption into a run that is cut short.
+raft::Result<RunResult> CutShortIfStopped(raft::Result<RunResult> result);
+
 // True if the run with this number, from 1 on, is repeated even without a
 // violation, to check that a child process is deterministic.
 inline bool ChecksDeterminism(const Backend& backend, uint64_t run) {
@@ -131,7 +134,12 @@ inline bool ChecksDeterminism(const Backend& backend, uint64_t run) {
 uint64_t CountRunsOfCalls(const Backend& backend, const RunSpec& first,
                           uint64_t actions);
 // The run of calls alone that a search with the run `run` has for that seed.
-RunSpec RunOfCalls(const RunSpec& run);
+// Its length depends on the seed: of 64 consecutive seeds, half have 40 calls
+// and one has 4,000. Large requests and results shorten it.
+RunSpec RunOfCalls(const RunSpec& run, const WorkloadSizes& sizes);
+// The run of calls alone that measures a state machine. It is the same for all
+// seeds, so that a run of a search repeats by itself.
+RunSpec MeasuringRun(const RunSpec& run);
 
 // Returns the cluster of the run. kBadConfig.
 raft::Result<Cluster> DrawCluster(const Backend& backend, const RunSpec& spec,

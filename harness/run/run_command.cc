@@ -17,6 +17,7 @@
 #include "harness/flags/called.h"
 #include "harness/flags/given.h"
 #include "harness/flags/nearest.h"
+#include "harness/flags/printable_length.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/units.h"
 #include "harness/run/campaign.h"
@@ -88,9 +89,9 @@ void ShowFallen(const Options& options, const Fallen& fallen) {
              fallen.violation.invariant, fallen.violation.evidence, fallen.seed,
              fallen.trace.actions.size(),
              InsideAtlas(fallen.trace.setup) ? "" : kBeyondAtlas);
-  if (fallen.parent) {
-    fmt::print(stderr, "  run it again: {}\n", CommandOf(options, fallen));
-  }
+  const std::string command = CommandOf(options, fallen);
+  if (fallen.parent && IsShortCommand(command))
+    fmt::print(stderr, "  run it again: {}\n", command);
   if (const auto written = WriteTrace(path, fallen.trace); !written) {
     fmt::print(stderr, "  cannot write the trace: {}\n",
                written.error().Text());
@@ -147,7 +148,9 @@ std::vector<Shortened> MinimizeEach(const Options& options,
     const RunSpec& run = options.spec.first;
     const std::optional<double> limit = options.spec.watchdog_seconds;
     if (options.spec.watched) {
-      watchdog.Watch("the minimization", CommandOf(options, fallen),
+      watchdog.Watch("the minimization",
+                     options.subject.CommandFor("minimize",
+                                                PathOf(options.folder, fallen)),
                      limit.value_or(DefaultWatchdogSeconds(run.steps)));
     }
     const raft::Result<Shortened> shortened = MinimizeAndKeep(options, fallen);
@@ -231,12 +234,6 @@ raft::Result<CampaignResult> RunAloud(Options& options) {
   return result;
 }
 
-uint64_t ActionsAtMost(const CampaignSpec& spec) {
-  const uint64_t runs = std::min<uint64_t>(spec.runs, UINT32_MAX);
-  return std::min(runs == 0 ? UINT64_MAX : runs * spec.first.steps,
-                  spec.actions == 0 ? UINT64_MAX : spec.actions);
-}
-
 int Search(Options& options) {
   const auto fail = [](const raft::Error& error) {
     fmt::print(stderr, "raftproof run: {}\n", error.Text());
@@ -251,8 +248,6 @@ int Search(Options& options) {
   if (auto made = MakeOutFolder(options.folder); !made)
     return fail(made.error());
   if (!options.has_steps) spec.first.steps = DefaultSteps(**backend);
-  spec.runs_of_calls =
-      CountRunsOfCalls(**backend, spec.first, ActionsAtMost(spec));
   const std::string name = (*backend)->info().name;
   const bool has_levels = !(*backend)->can(Capability::kValues);
   auto result = RunAloud(options);
@@ -281,6 +276,7 @@ int Run(Options& options) {
   }
   spec.watchdog_seconds = options.subject.watchdog_seconds();
   spec.watchdog = options.subject.WatchdogOptionsFor(options.folder);
+  spec.watchdog.prints_long_commands = options.json;  // For a campaign.
   spec.time = Milliseconds(options.seconds);
   if (spec.time.count() == 0 && spec.runs == 0 && spec.actions == 0) {
     spec.runs = 1000;
@@ -375,6 +371,7 @@ void AddRunCommand(CLI::App& app, int& exit_code,
     run->add_flag_callback(
         "--no-calls-first", [&spec] { spec.first.calls_first = false; },
         "do not begin with calls of the state machine alone");
+    AddAllowConstantResults(*run, spec);
   }
   run->add_flag("--counters", options->counters,
                 "also print all counters; `explain` describes them");
@@ -396,7 +393,7 @@ void AddRunCommand(CLI::App& app, int& exit_code,
   run->add_option(
          "--step", options->start.step,
          "the number of those actions; by default all, or all before a "
-         "violation")
+         "violation or the end of the run")
       ->check(CLI::Range(uint64_t{0}, uint64_t{1} << 32))
       ->needs("--from");
   AddMinimizeTime(*run, options->minimize_seconds);

@@ -16,6 +16,8 @@ namespace harness {
 
 // Adds --minimize-for.
 void AddMinimizeTime(CLI::App& command, double& seconds);
+// For the program of a state machine.
+void AddAllowConstantResults(CLI::App& command, CampaignSpec& spec);
 
 struct StartFlags {
   std::optional<std::string> from;

@@ -83,6 +83,11 @@ void AddMinimizeTime(CLI::App& command, double& seconds) {
       ->transform(Time());
 }
 
+void AddAllowConstantResults(CLI::App& command, CampaignSpec& spec) {
+  command.add_flag("--allow-constant-results", spec.allows_constant_results,
+                   "pass even if no result of the state machine ever varies");
+}
+
 raft::Result<const Backend*> PrepareBackends(BackendFlags& flags,
                                              const StartFlags& start,
                                              CampaignSpec& spec) {
@@ -104,11 +109,11 @@ raft::Result<const Backend*> PrepareBackends(BackendFlags& flags,
       !run.parent && !run.from) {
     spec.backends.occasional = flags.occasional();
     spec.backends.one_in = kNodeSeedsOneIn;
+    spec.backends.remainder = kNodeSeedsOneIn - 1;
   }
   spec.watched = !(*backend)->can(Capability::kChildProcess);
   // The rates of the goals are those of whole runs of this library.
   spec.requires_goals = !flags.tests_user_code() && !run.from;
-  spec.request = BeginRecord(**backend, run.settings, run.pinned);
   return backend->get();
 }
 

@@ -60,9 +60,10 @@ struct FuzzOptions {
   uint64_t seed = 1;
   uint64_t runs = 200;
   uint64_t steps = 300;  // Random actions per run, before the liveness phase.
-  // These two are as in SimulationOptions.
+  // These are as in SimulationOptions.
   std::string vary = {};
   std::optional<double> watchdog_seconds = std::nullopt;
+  bool allow_constant_results = false;
 };
 
 // The bounds of docs/model-checking.md, counted from the scenario's state.

@@ -7,6 +7,7 @@
 
 #include "harness/action/host.h"
 #include "harness/action/host_parts.h"
+#include "harness/scenario/leader_finder.h"
 #include "raft/example/kv_server/store/exchange.h"
 
 namespace harness::scenario {
@@ -18,23 +19,6 @@ std::string QueryForValue(const std::string& key) {
 
 std::string ValueIn(const std::string& response) {
   return std::string(kv::DecodeValue(response).value_or(""));
-}
-
-// A subject need not report whom its nodes follow.
-bool KnowsALeader(const World& world, raft::NodeId node) {
-  bool has_leader = false;
-  bool reports_leaders = world.can(Capability::kLibrary);
-  for (raft::NodeId id = 1; world.Knows(id); ++id) {
-    const Member& member = world.member(id);
-    if (!member.up()) continue;
-    has_leader |= member.leads();
-    reports_leaders |= member.View().lead != raft::kNone;
-  }
-  const Member& member = world.member(node);
-  if (!member.up() || member.leads()) return true;
-  if (!reports_leaders) return has_leader;
-  const raft::NodeId leader = member.View().lead;
-  return world.Knows(leader) && world.member(leader).leads();
 }
 
 }  // namespace
@@ -68,15 +52,48 @@ uint64_t Requests::KeyOf(std::string_view name) {
                   runner_.world().setup().keys));
 }
 
-// A node without a leader drops a request, and nothing sends it again.
+// The core's store has sessions. A subject may apply a repeated write twice.
+bool Requests::MayRepeat(const HistoryEvent& call) const {
+  const World& world = runner_.world();
+  if (call.is_read) return true;
+  const WorkloadHost* const host = WorkloadOf(world);
+  return host != nullptr
+             ? host->MayRepeat(CommandNumber(call.client, call.sequence))
+             : world.can(Capability::kLibrary);
+}
+
 std::string Requests::Call(raft::NodeId node, std::string_view text,
                            bool is_read) {
-  const auto knows = [&, id = runner_.Up(node).id()] {
-    return KnowsALeader(runner_.world(), id);
+  constexpr uint64_t kTimeoutsToRepeat = 2;  // With the same leader.
+  const World& world = runner_.world();
+  LeaderFinder finder(runner_, runner_.Up(node).id());
+  if (finder.Find() == raft::kNone) {
+    runner_.Await(
+        fmt::format("node {} to know a leader", node),
+        [&] { return finder.Find() != raft::kNone; }, [&] { finder.Tick(); });
+  }
+  raft::NodeId asked = finder.Find();
+  const auto target = [&] {
+    const bool forwards = is_read || (world.setup().no_proposal_forwarding &
+                                      MaskOfNode(node)) == 0;
+    return forwards || asked == raft::kNone ? node : asked;
   };
-  if (!knows())
-    runner_.Await(fmt::format("node {} to know a leader", node), knows);
-  return Await(Start(node, text, is_read));
+  const RequestId id = Start(target(), text, is_read);
+  uint64_t waited = 0;
+  return Await(id, [&] {
+    finder.Tick();
+    const raft::NodeId leader = finder.Find();
+    const bool is_late =
+        ++waited >= kTimeoutsToRepeat * world.setup().election_tick;
+    if (leader == raft::kNone || (leader == asked && !is_late) ||
+        !MayRepeat(Find(id))) {
+      return;
+    }
+    asked = leader;
+    waited = 0;
+    runner_.Apply(
+        {.verb = Verb::kRetry, .node = target(), .client = Find(id).client});
+  });
 }
 
 RequestId Requests::Start(raft::NodeId node, std::string_view text,
@@ -110,11 +127,11 @@ const HistoryEvent& Requests::Find(RequestId id) const {
   return history[id.number];
 }
 
-std::string Requests::Await(RequestId id) {
+std::string Requests::Await(RequestId id, const std::function<void()>& act) {
   runner_.Await(
       fmt::format("the response to the {} of client {}",
                   Find(id).is_read ? "read" : "write", Find(id).client),
-      [&] { return IsAnswered(id); });
+      [&] { return IsAnswered(id); }, act);
   const HistoryEvent& call = Find(id);
   const WorkloadHost* const host = WorkloadOf(runner_.world());
   std::string response =

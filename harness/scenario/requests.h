@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -21,8 +22,9 @@ class Requests {
 
   RequestId Start(raft::NodeId node, std::string_view text, bool is_read);
   bool IsAnswered(RequestId id) const { return Find(id).answered_at != 0; }
-  std::string Await(RequestId id);
-  // Waits until the node knows a leader, starts the request and awaits it.
+  std::string Await(RequestId id) { return Await(id, nullptr); }
+  // Waits until the node knows a leader, starts the request and awaits it. Like
+  // a client, it sends the request again if that is harmless.
   std::string Call(raft::NodeId node, std::string_view text, bool is_read);
 
   // These make MemberStatus::query take the scenario's names.
@@ -31,6 +33,8 @@ class Requests {
 
  private:
   const HistoryEvent& Find(RequestId id) const;
+  bool MayRepeat(const HistoryEvent& call) const;
+  std::string Await(RequestId id, const std::function<void()>& act);
   uint64_t KeyOf(std::string_view name);
   // Gives the name a key at its first use. Nothing if all keys have names.
   std::optional<uint64_t> Assign(std::string_view name) const;

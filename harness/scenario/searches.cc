@@ -74,6 +74,8 @@ SimulationResult FuzzFrom(Trace start, const ClusterOptions& cluster,
   if (auto opened = Reopen(cluster, start); !opened)
     return WithError(result, opened.error());
   RunSpec run;
+  run.pinned = cluster.set;
+  run.settings = ClusterOf(start).settings;
   run.from = std::make_shared<Trace>(start);
   const SimulationOptions search = {
       .seed = options.seed,
@@ -81,12 +83,10 @@ SimulationResult FuzzFrom(Trace start, const ClusterOptions& cluster,
       .steps = options.steps,
       .watchdog_seconds = options.watchdog_seconds,
       .out = directory,
-      .vary = options.vary};
-  SearchRecord record = SearchInTest(start.backend, run, search, result);
-  if (result.undecided != 0)
-    record.doubts.emplace_back(
-        "a history was too hard to check; lower `steps`");
-  ConcludeSearch(record, search, result);
+      .vary = options.vary,
+      .allow_constant_results = options.allow_constant_results};
+  ConcludeSearch(SearchInTest(start.backend, run, search, result), search,
+                 result);
   return result;
 }
 

@@ -157,7 +157,8 @@ void StepRunner::Tick(uint64_t nodes, uint64_t ticks) {
 }
 
 // At first only leaders tick, so that a wait starts no needless election.
-void StepRunner::RunUntil(const std::string& what, const Predicate& done) {
+void StepRunner::RunUntil(const std::string& what, const Predicate& done,
+                          const std::function<void()>& act) {
   constexpr uint64_t kTimeoutsOfLeaders = 2;
   constexpr uint64_t kTimeoutsMax = 20;
   const uint64_t timeout = world_.setup().election_tick;
@@ -171,6 +172,9 @@ void StepRunner::RunUntil(const std::string& what, const Predicate& done) {
       ReportLostSnapshots(id);
       waits = order.Tick(id) && order.RunUntilIdle();
     }
+    if (!waits || act == nullptr) continue;
+    act();
+    waits = !done() && order.RunUntilIdle();
   }
   if (waits)
     Fail(
@@ -181,8 +185,9 @@ void StepRunner::RunUntil(const std::string& what, const Predicate& done) {
     Fail(fmt::format("waited for {}, but the nodes never become idle", what));
 }
 
-void StepRunner::Await(const std::string& what, const Predicate& done) {
-  RunUntil(what, done);
+void StepRunner::Await(const std::string& what, const Predicate& done,
+                       const std::function<void()>& act) {
+  RunUntil(what, done, act);
   RunUntilIdle();
 }
 

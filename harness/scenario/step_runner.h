@@ -52,10 +52,13 @@ class StepRunner {
   // Ticks the nodes of the mask in turns, and runs until idle after each tick.
   void Tick(uint64_t nodes, uint64_t ticks);
   void RunUntilIdle();
-  // Stops as soon as `done` holds. `what` completes "waited for".
-  void RunUntil(const std::string& what, const Predicate& done);
+  // Stops as soon as `done` holds. `what` completes "waited for". `act`, if
+  // any, may apply actions whenever all clocks have had their turn.
+  void RunUntil(const std::string& what, const Predicate& done,
+                const std::function<void()>& act = nullptr);
   // The same, and then runs until idle.
-  void Await(const std::string& what, const Predicate& done);
+  void Await(const std::string& what, const Predicate& done,
+             const std::function<void()>& act = nullptr);
   Action AwaitCaught(HoldId hold);
 
   uint64_t AddRequest(std::string_view bytes);

@@ -20,6 +20,25 @@ raft::Term HighestTerm(const World& world) {
   return highest;
 }
 
+// The action after the first `actions` completes the run.
+raft::Result<TracePrefix> BeforeTheEnd(const Trace& trace, uint64_t actions,
+                                       std::optional<uint64_t> step) {
+  if (step) {
+    return raft::Fail(
+        raft::ErrorCode::kBadConfig,
+        fmt::format("--step {}: action {} ends the run, so no further action "
+                    "could have an effect; use --step {}",
+                    *step, actions + 1, actions));
+  }
+  raft::Result<TracePrefix> prefix = PrefixOf(trace, actions);
+  if (prefix) {
+    prefix->warnings.push_back(
+        fmt::format("action {} ends the run, so the search continues before it",
+                    actions + 1));
+  }
+  return prefix;
+}
+
 }  // namespace
 
 raft::Result<TracePrefix> PrefixOf(const Trace& trace,
@@ -53,6 +72,7 @@ raft::Result<TracePrefix> PrefixOf(const Trace& trace,
                       violation ? violation->invariant
                                 : "an ignored invariant, which ends the run"));
     }
+    if (HostOf(world).HasEnded()) return BeforeTheEnd(trace, i, step);
     prefix.trace.actions.push_back(trace.actions[i]);
     prefix.highest_term = std::max(prefix.highest_term, HighestTerm(world));
     if (prefix.warnings.empty() && i < comparable &&

@@ -38,6 +38,15 @@ ReplayResult ReplayAndList(const Trace& trace, std::vector<uint64_t>& no_ops) {
   });
 }
 
+uint64_t CountOtherResults(const std::vector<uint32_t>& recorded,
+                           const std::vector<uint32_t>& replayed) {
+  uint64_t count = 0;
+  for (size_t i = 0; i < recorded.size(); ++i) {
+    if (i >= replayed.size() || replayed[i] != recorded[i]) ++count;
+  }
+  return count;
+}
+
 bool IsDecided(const Regression& regression) {
   // Each further hang would take the whole reply timeout.
   const auto& violation = regression.result.violation;
@@ -69,6 +78,11 @@ Regression TestRegression(Trace trace, uint64_t other_seeds,
       regression.result.no_ops > regression.accepted_no_ops) {
     regression.verdict = Verdict::kInapplicable;
   }
+  if (regression.result.violation) return regression;
+  regression.other_results =
+      CountOtherResults(trace.results, regression.result.results);
+  if (regression.verdict == Verdict::kPassed && regression.other_results != 0)
+    regression.verdict = Verdict::kOtherResults;
   return regression;
 }
 
@@ -108,6 +122,10 @@ SearchRecord RecordOf(const Trace& trace, const Regression& regression,
       (tolerates_stale ? record.restrictions : record.doubts)
           .emplace_back("some actions of the trace do not apply");
       break;
+    case Verdict::kOtherResults:
+      (tolerates_stale ? record.restrictions : record.doubts)
+          .emplace_back("some results differ from the recorded ones");
+      break;
     case Verdict::kUnchecked:
       record.ineffective[recorded] =
           "this program does not have the property or check that the trace "
@@ -119,7 +137,8 @@ SearchRecord RecordOf(const Trace& trace, const Regression& regression,
 
 std::string_view NameOf(Verdict verdict) {
   constexpr auto kNames = std::to_array<std::string_view>(
-      {"passed", "reproduced", "other_violation", "inapplicable", "unchecked"});
+      {"passed", "reproduced", "other_violation", "inapplicable", "unchecked",
+       "other_results"});
   return kNames[static_cast<size_t>(verdict)];
 }
 
@@ -142,6 +161,11 @@ std::string Describe(const Trace& trace, const Regression& regression) {
       regression.seeds, regression.seeds == 1 ? "" : "s",
       regression.result.no_ops, trace.actions.size(),
       regression.accepted_no_ops);
+  if (regression.other_results != 0) {
+    text += fmt::format(
+        "{} of the {} recorded results of commands and queries differ\n",
+        regression.other_results, trace.results.size());
+  }
   if (regression.verdict != Verdict::kInapplicable) return text;
   for (size_t i = 0; i < regression.inapplicable.size(); ++i) {
     if (i == kListedMax) return text + "  ...\n";
@@ -152,7 +176,8 @@ std::string Describe(const Trace& trace, const Regression& regression) {
   return text;
 }
 
-raft::Result<void> AcceptNoOps(const std::string& path, uint64_t no_ops) {
+raft::Result<void> AcceptReplay(const std::string& path,
+                                const ReplayResult& replay) {
   constexpr std::string_view kField = "accepted_no_ops:";
   const raft::Result<std::string> old = ReadFile(path);
   if (!old) return std::unexpected(old.error());
@@ -160,9 +185,11 @@ raft::Result<void> AcceptNoOps(const std::string& path, uint64_t no_ops) {
   for (std::string_view rest = *old; !rest.empty();) {
     const std::string_view line = rest.substr(0, rest.find('\n'));
     rest.remove_prefix(std::min(line.size() + 1, rest.size()));
-    if (!line.starts_with(kField)) text += fmt::format("{}\n", line);
+    if (!line.starts_with(kField) && !line.starts_with("results:"))
+      text += fmt::format("{}\n", line);
   }
-  text += fmt::format("{} {}\n", kField, no_ops);
+  text += ResultsLine(replay.results) +
+          fmt::format("{} {}\n", kField, replay.no_ops);
   if (const raft::Result<Trace> parsed = ParseTrace(text); !parsed) {
     return raft::Fail(raft::ErrorCode::kBadBytes,
                       fmt::format("{}: cannot add `{}`: {}", path, kField,

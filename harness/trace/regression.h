@@ -2,7 +2,8 @@
 //
 // Changed code may send other messages, so that the trace's actions miss them
 // and the replay passes although the bug remains. The test therefore also
-// tries other seeds of the nodes, and counts the actions that do not apply.
+// tries other seeds of the nodes, and counts the actions that do not apply and
+// the results that have changed.
 #pragma once
 
 #include <cstdint>
@@ -25,6 +26,7 @@ struct Regression {
     kOtherViolation,  // Of another invariant.
     kInapplicable,    // More actions than `accepted_no_ops` did not apply.
     kUnchecked,       // See LacksRecordedCheck.
+    kOtherResults,    // A state machine's results are not the recorded ones.
   };
   Verdict verdict = Verdict::kPassed;
   // The replay that decided, and its jitter_seed. Without a violation, that is
@@ -35,6 +37,12 @@ struct Regression {
   uint64_t accepted_no_ops = 0;
   // The actions that did not apply with the recorded seed, numbered from 1.
   std::vector<uint64_t> inapplicable;
+  uint64_t other_results = 0;  // The recorded ones that differ or are missing.
+
+  bool is_stale() const {
+    return verdict == Verdict::kInapplicable ||
+           verdict == Verdict::kOtherResults;
+  }
 };
 
 // Replays `trace` without its fingerprints: with its own seed, and then with
@@ -42,20 +50,23 @@ struct Regression {
 Regression TestRegression(Trace trace, uint64_t other_seeds,
                           const std::function<bool()>& proceed);
 
-// The record of that test. Inapplicable actions make it inconclusive, or with
-// `tolerates_stale` are an omission.
+// The record of that test. A stale trace makes it inconclusive, or with
+// `tolerates_stale` is an omission.
 SearchRecord RecordOf(const Trace& trace, const Regression& regression,
                       bool tolerates_stale = false);
 // True if the backend does not have the check that the trace has violated.
 bool LacksRecordedCheck(const Trace& trace);
 
-// `passed`, `reproduced`, `other_violation`, `inapplicable` or `unchecked`.
+// `passed`, `reproduced`, `other_violation`, `inapplicable`, `unchecked` or
+// `other_results`.
 std::string_view NameOf(Regression::Verdict verdict);
 // Lines that give the reason for the verdict.
 std::string Describe(const Trace& trace, const Regression& regression);
 
-// Records `no_ops` as accepted in the trace file at `path`, and keeps all its
-// other text. kIo, or kBadBytes if the file is not a trace in text form.
-raft::Result<void> AcceptNoOps(const std::string& path, uint64_t no_ops);
+// Records the no-ops and the results of `replay` as accepted in the trace file
+// at `path`, and keeps all its other text. kIo, or kBadBytes if the file is not
+// a trace in text form.
+raft::Result<void> AcceptReplay(const std::string& path,
+                                const ReplayResult& replay);
 
 }  // namespace harness

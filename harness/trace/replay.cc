@@ -31,11 +31,16 @@ ReplayResult Run(const Trace& trace,
     applier.watch_part = applier.watch_settle;
   }
   std::vector<uint64_t> counts;  // Of the world's actions, after each.
+  size_t sound_results = 0;      // Those before a violating action.
   for (const Action& action : trace.actions) {
     if (before) before(result.actions + 1, action, world);
     result.violation = applier.Apply(world, action);
     counts.push_back(world.record.actions);
     ++result.actions;
+    if (const ReturnedResults* const all = ResultsOf(world);
+        all != nullptr && !result.violation) {
+      sound_results = all->digests.size();
+    }
     if (!after(result.actions, world) || result.violation) break;
   }
   if (!result.violation && result.actions == trace.actions.size()) {
@@ -51,6 +56,11 @@ ReplayResult Run(const Trace& trace,
   result.no_ops = world.record.no_ops;
   result.milestones = world.record.milestones;
   result.inputs = InputsOf(world);
+  if (const ReturnedResults* const all = ResultsOf(world)) {
+    result.results = all->digests;
+    if (result.violation)
+      result.results.resize(std::min(sound_results, all->first_named));
+  }
   return result;
 }
 
@@ -207,6 +217,7 @@ void Complete(Trace& trace) {
   trace.violation = result.violation;
   if (trace.subject) trace.subject->inputs = result.inputs;
   trace.no_ops = result.no_ops;
+  trace.results = result.results;
   trace.accepted_no_ops.reset();
   trace.milestones = Reached(result);
 }

@@ -26,6 +26,9 @@ struct ReplayResult {
   bool masked = false;  // An ignored violation ended the checks early.
   invariants::Milestones milestones;
   std::vector<std::string> inputs;  // See Host::Inputs.
+  // The digests of the results of a user's state machine. With a violation,
+  // they end before its action and before the first result that it names.
+  std::vector<uint32_t> results;
 };
 
 // Called after each action, numbered from 1 on, and after each of those that a

@@ -33,6 +33,7 @@ struct Trace {
   std::vector<std::pair<std::string, uint64_t>> milestones;
   uint64_t no_ops = 0;
   std::optional<uint64_t> accepted_no_ops;  // See regression.h.
+  std::vector<uint32_t> results;  // See ReplayResult::results.
   std::optional<SubjectSettings> subject;  // Absent in a run of this library.
   std::vector<std::string>
       ignore;                 // Only without `subject`, which has its own.
@@ -64,6 +65,9 @@ bool ImpliesOlderChecks(const Trace& trace);
 // what was expected there; unknown fields, verbs and formats are errors.
 std::string ToText(const Trace& trace);
 raft::Result<Trace> ParseTrace(std::string_view text);
+
+// The line of that text with these digests, or nothing.
+std::string ResultsLine(const std::vector<uint32_t>& results);
 
 // The text of a trace with the same cluster and no actions. It omits the
 // settings that have their defaults. REQUIRES: as for BackendOf.

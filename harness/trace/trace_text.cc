@@ -126,6 +126,12 @@ std::string ClusterText(const Trace& trace) {
                         : StringLines("ignore", trace.ignore));
 }
 
+std::string ResultsLine(const std::vector<uint32_t>& results) {
+  return results.empty()
+             ? ""
+             : fmt::format("results: [{}]\n", fmt::join(results, ", "));
+}
+
 // The count comes first, so that a truncated file still has it.
 std::string ToText(const Trace& trace) {
   std::string text = fmt::format(
@@ -154,6 +160,7 @@ std::string ToText(const Trace& trace) {
   text += NumberLine("no_ops", trace.no_ops);
   if (trace.subject)
     text += SubjectLines(*trace.subject, ImpliesOlderChecks(trace));
+  text += ResultsLine(trace.results);
   if (trace.accepted_no_ops)
     text += fmt::format("accepted_no_ops: {}\n", *trace.accepted_no_ops);
   return text + StringLines("ignore", trace.ignore) +

@@ -16,6 +16,7 @@
 #include <utility>
 
 #include "harness/action/crash/isolation.h"
+#include "harness/flags/printable_length.h"
 #include "harness/trace/files.h"
 #include "raft/base/check.h"
 
@@ -48,6 +49,8 @@ constinit std::atomic<Watchdog*> last_armed = nullptr;
 // The first failure's thread and signal.
 constinit std::atomic<pid_t> reporter = 0;
 constinit std::atomic<int> reported_signal = 0;
+// What the report must still print if no trace replaces it.
+constinit std::atomic<const std::string*> pending_lines = nullptr;
 
 bool HasSanitizer() { return __sanitizer_set_death_callback != nullptr; }
 
@@ -64,7 +67,16 @@ void Unblock(int signal) {
   pthread_sigmask(SIG_UNBLOCK, &set, nullptr);
 }
 
+void PrintPendingLines() {
+  const std::string* const lines = pending_lines.exchange(nullptr);
+  while (lines != nullptr &&
+         write(STDERR_FILENO, lines->data(), lines->size()) < 0 &&
+         errno == EINTR) {
+  }
+}
+
 [[noreturn]] void DieWith(int signal) {
+  PrintPendingLines();
   std::signal(signal, SIG_DFL);
   Unblock(signal);
   std::raise(signal);
@@ -100,6 +112,7 @@ Watchdog::Watchdog(const Watchdog* parent) {
   options_ = parent->options_;
   report_prefix_ = parent->report_prefix_;
   report_suffix_ = parent->report_suffix_;
+  withheld_ = parent->withheld_;
   limit_seconds_ = parent->limit_seconds_;
   Arm();
 }
@@ -140,11 +153,14 @@ void Watchdog::Watch(std::string_view activity, std::string_view command,
   Disarm();
   // The leading newline ends a progress line on a terminal.
   report_prefix_ = fmt::format("\nraftproof: {} ", activity);
-  report_suffix_ = fmt::format("\n  reproduce it: {}\n", command);
+  withheld_ = fmt::format("  reproduce it: {}\n", command);
   if (!options_.advice.empty() && !command.contains(" --isolate") &&
       !command.contains(" --subject")) {
-    report_suffix_ += "  " + options_.advice + "\n";
+    withheld_ += "  " + options_.advice + "\n";
   }
+  report_suffix_ = "\n";
+  if (options_.prints_long_commands || IsShortCommand(command))
+    report_suffix_ += std::exchange(withheld_, {});
   limit_seconds_ = limit_seconds;
   Arm();
 }
@@ -274,12 +290,14 @@ bool Watchdog::Report(std::string_view event, std::string_view detail,
   constexpr unsigned kTraceSecondsMax = 10;
   std::signal(SIGALRM, [](int) { DieWith(reported_signal); });
   alarm(kTraceSecondsMax);
-  self->KeepTrace(signal == SIGXCPU);
+  pending_lines = &self->withheld_;
+  if (self->KeepTrace(signal == SIGXCPU)) pending_lines = nullptr;
+  PrintPendingLines();
   return true;
 }
 
-void Watchdog::KeepTrace(bool hangs) const {
-  if (options_.folder.empty() || running_ == nullptr) return;
+bool Watchdog::KeepTrace(bool hangs) const {
+  if (options_.folder.empty() || running_ == nullptr) return false;
   Trace trace = running_->trace();
   trace.fingerprints.clear();
   trace.violation.reset();
@@ -297,6 +315,7 @@ void Watchdog::KeepTrace(bool hangs) const {
   } else {
     fmt::print(stderr, "  full trace: {}\n", path);
   }
+  return written.has_value();
 }
 
 }  // namespace harness

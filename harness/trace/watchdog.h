@@ -29,6 +29,8 @@ struct WatchdogOptions {
   std::string advice = "add --isolate to get a stack and a trace";
   // The model checker may work for long between two actions.
   bool limits_only_actions = false;
+  // Otherwise the trace replaces a long command, if it can be written.
+  bool prints_long_commands = false;
 };
 
 // Watches the thread that creates it; only that thread may use or destroy it.
@@ -81,7 +83,8 @@ class Watchdog {
   void Install();
   void Arm();
   void Disarm();
-  void KeepTrace(bool hangs) const;
+  // Returns false if it has left no trace.
+  bool KeepTrace(bool hangs) const;
   void InstallSignalStack();
   void StartTimer();
 
@@ -93,6 +96,7 @@ class Watchdog {
   // Prepared in advance, because a signal handler cannot allocate.
   std::string report_prefix_;
   std::string report_suffix_;
+  std::string withheld_;  // The lines with a command that is too long.
   std::string limit_text_;
   std::string sleep_text_;
   std::optional<double> limit_seconds_;

@@ -2,7 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <span>
 #include <string_view>
+#include <utility>
 
 #include "harness/view/article.h"
 
@@ -12,13 +15,62 @@ namespace {
 constexpr std::string_view kCallsIntroduction =
     "The calls of the state machine, without a cluster:";
 
+// A longer series of commands and queries shows only its ends.
+constexpr size_t kSeriesMax = 12;
+constexpr size_t kShownAtEachEnd = 3;
+
+using Steps = std::span<const ShownStep>;
+
+bool IsRequest(const ShownStep& step) {
+  return !step.no_op &&
+         (step.action.verb == Verb::kPropose ||
+          step.action.verb == Verb::kRetry || step.action.verb == Verb::kRead);
+}
+
+std::string CallLines(Steps steps) {
+  std::string text;
+  for (const ShownStep& step : steps)
+    text += fmt::format("  {}. {}\n", step.number, step.notes.front());
+  return text;
+}
+
+// The note without its result, which a quotation mark ends.
+std::string_view RequestOf(const ShownStep& step) {
+  const std::string_view note = step.notes.front();
+  return note.substr(0, note.rfind(": \""));
+}
+
+std::string FoldedLine(Steps steps) {
+  const auto queries = static_cast<size_t>(std::ranges::count(
+      steps, Verb::kRead,
+      [](const ShownStep& step) { return step.action.verb; }));
+  std::string text = fmt::format("{} more commands", steps.size() - queries);
+  if (queries != 0) text += fmt::format(" and {} queries", queries);
+  const std::string_view first = RequestOf(steps.front());
+  if (std::cmp_equal(std::ranges::count(steps, first, RequestOf), steps.size()))
+    text = fmt::format("{}, {} times", first, steps.size());
+  return fmt::format("  {}-{}. {}\n", steps.front().number, steps.back().number,
+                     text);
+}
+
+std::string SeriesLines(Steps series) {
+  if (series.size() <= kSeriesMax) return CallLines(series);
+  return CallLines(series.first(kShownAtEachEnd)) +
+         FoldedLine(series.subspan(kShownAtEachEnd,
+                                   series.size() - (2 * kShownAtEachEnd))) +
+         CallLines(series.last(kShownAtEachEnd));
+}
+
 }  // namespace
 
 std::string CallsText(const Frames& frames) {
   std::string text = fmt::format("{}\n", kCallsIntroduction);
-  for (const ShownStep& step : frames.steps) {
-    if (step.number == 0) continue;
-    text += fmt::format("  {}. {}\n", step.number, step.notes.front());
+  for (Steps rest = Steps(frames.steps).subspan(1); !rest.empty();) {
+    const auto requests = static_cast<size_t>(
+        std::ranges::find_if_not(rest, IsRequest) - rest.begin());
+    const size_t length = std::max<size_t>(requests, 1);
+    text += SeriesLines(rest.first(length));
+    rest = rest.subspan(length);
   }
   return text + VerdictSentence(frames) + "\n";
 }

@@ -7,7 +7,8 @@
 
 namespace harness {
 
-// The numbered calls, and then the violation.
+// The numbered calls, and then the violation. The text folds a long series of
+// requests, and the page has them all.
 std::string CallsText(const Frames& frames);
 std::string CallsPage(const Frames& frames);
 

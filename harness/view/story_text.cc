@@ -78,7 +78,12 @@ std::string StoryText(const Frames& frames) {
     if (story[step].empty()) continue;
     text += fmt::format("{}. {}\n", NumberOf(frames.steps[step]), story[step]);
   }
-  if (!violation.empty()) text += violation + "\n";
+  if (frames.violation && !calls.empty()) {
+    text += fmt::format("This ends in the violation of {} above.\n",
+                        frames.violation->what.invariant);
+  } else if (!violation.empty()) {
+    text += violation + "\n";
+  }
   if (frames.violation && !frames.violation->cause.empty())
     text += frames.violation->cause + "\n";
   for (const std::string& line : frames.stall) text += line + "\n";

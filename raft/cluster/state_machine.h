@@ -50,6 +50,9 @@ struct StateDigest {
 // An exception from any of these functions stops the node. The library's own
 // entries are skipped, so the indexes of commands have gaps.
 //
+// An argument is valid only during its call. To keep its bytes, copy the
+// Payload, which is cheap, and not a view of it.
+//
 // Restart: the node restores the newest snapshot and applies what follows. A
 // state machine whose state survives a restart must therefore implement
 // DurableIndex and FlushState (docs/state-on-disk.md).

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
+#include <memory>
 
 #include "harness/action/backend/draw_setup.h"
 #include "harness/action/check_properties.h"
@@ -124,6 +126,19 @@ class ValueBackend final : public Backend {
 
 }  // namespace
 
+bool Option::Lists(std::string_view text) const {
+  return std::ranges::count(values, text, &Value::text) != 0;
+}
+
+bool Option::Takes(std::string_view text) const {
+  uint64_t number = 0;
+  std::from_chars(std::to_address(text.begin()), std::to_address(text.end()),
+                  number);
+  return Lists(text) ||
+         (number_max != 0 && number >= number_min && number <= number_max &&
+          text == std::to_string(number));
+}
+
 std::shared_ptr<Backend> OpenCore() { return std::make_shared<ValueBackend>(); }
 
 raft::Result<void> Backend::Set(std::string_view assignment,
@@ -154,7 +169,7 @@ raft::Result<void> Backend::Normalize(Cluster& cluster) const {
   for (const std::string& ignored : Unreported(cluster.settings)) {
     if (auto valid = CheckIgnored(ignored); !valid) return valid;
   }
-  if (cluster.settings.calls_only && ActionsPerRunOfCalls() == 0)
+  if (cluster.settings.calls_only && !TestsAStateMachine())
     return BadConfig("calls_only needs the program of a state machine");
   if (auto valid = Check(cluster); !valid) return valid;
   std::vector<std::pair<std::string, std::string>> options;
@@ -168,10 +183,15 @@ raft::Result<void> Backend::Normalize(Cluster& cluster) const {
       return BadConfig(
           fmt::format("the subject has no option '{}'", Printable(name)));
     }
-    if (std::ranges::count(option->values, value, &Option::Value::text) == 0) {
-      return BadConfig(fmt::format("{} must be one of {}, not '{}'", name,
-                                   fmt::join(ValuesOf(*option), ", "),
-                                   Printable(value)));
+    if (!option->Takes(value)) {
+      return BadConfig(
+          fmt::format("{} must be one of {}{}, not '{}'", name,
+                      fmt::join(ValuesOf(*option), ", "),
+                      option->number_max == 0
+                          ? ""
+                          : fmt::format(", or a number from {} to {}",
+                                        option->number_min, option->number_max),
+                      Printable(value)));
     }
     options[static_cast<size_t>(option - info_.options.begin())].second = value;
   }

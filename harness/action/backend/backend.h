@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "harness/action/backend/cluster.h"
+#include "harness/action/workload_counts.h"
 #include "harness/world/capabilities.h"
 #include "harness/world/random.h"
 #include "harness/world/world.h"
@@ -91,6 +92,7 @@ class Backend {
   // A search begins with one run of calls alone for so many of its actions.
   // 0: the backend has no such runs.
   virtual uint64_t ActionsPerRunOfCalls() const { return 0; }
+  bool TestsAStateMachine() const { return ActionsPerRunOfCalls() != 0; }
   // Applies `name=value` to an option or a setting. kBadConfig.
   raft::Result<void> Set(std::string_view assignment, Cluster& cluster) const;
   // Checks the cluster, and brings its options into the order of Info, with the
@@ -115,6 +117,8 @@ class Backend {
   // nodes write to `logger`, which outlives them.
   std::vector<UserProperty> properties;
   raft::Logger* logger = nullptr;
+  // Of a user's state machine. Draw scales its limits in bytes to these.
+  WorkloadSizes sizes;
 
   // The first failure that is not a violation, or kStopped for an interruption.
   // From then on every action is a violation of kBackendError.

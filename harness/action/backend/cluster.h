@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -22,6 +23,12 @@ struct Option {
   // DrawSmallCluster leaves out so many of the last values.
   size_t undrawn = 0;
   std::string help = {};  // For the manual.
+  // Unless the second is 0, it also takes any number in this range.
+  uint64_t number_min = 0;
+  uint64_t number_max = 0;
+
+  bool Lists(std::string_view text) const;
+  bool Takes(std::string_view text) const;
   friend bool operator==(const Option&, const Option&) = default;
 };
 

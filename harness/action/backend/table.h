@@ -43,11 +43,13 @@ struct BackendTable {
 // The backends of one search.
 struct BackendMix {
   OpenBackend usual = OpenCore;
-  OpenBackend occasional = nullptr;  // Runs the last of every `one_in` seeds.
+  // Runs the seeds that leave `remainder` when divided by `one_in`.
+  OpenBackend occasional = nullptr;
   uint64_t one_in = 1;
+  uint64_t remainder = 0;
 
   bool IsOccasional(uint64_t seed) const {
-    return occasional != nullptr && seed % one_in == one_in - 1;
+    return occasional != nullptr && seed % one_in == remainder;
   }
 };
 

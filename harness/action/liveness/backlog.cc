@@ -1,6 +1,7 @@
 #include "harness/action/liveness/backlog.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace harness {
 namespace {
@@ -10,6 +11,8 @@ constexpr uint64_t kRoundsPerEntry = 3;
 // After a loss, only heartbeats restart replication: one for the rejection, one
 // for the probe, and one for each of their reads.
 constexpr uint64_t kHeartbeatsPerLostEntry = 4;
+// The leader repeats a lost chunk after an election timeout.
+constexpr uint64_t kTimeoutsPerChunk = 2;
 
 raft::Index LastIndexOf(const Rounds& rounds, raft::NodeId id) {
   const bool is_up = id != raft::kNone && rounds.world().member(id).up();
@@ -32,7 +35,8 @@ BacklogWatch::BacklogWatch(const Rounds& rounds)
     : rounds_(rounds),
       began_(rounds.passed()),
       overflows_(OverflowsOf(rounds)),
-      backlog_end_(LastIndexOf(rounds, rounds.Leader())) {
+      backlog_end_(LastIndexOf(rounds, rounds.Leader())),
+      transfers_(rounds.world()) {
   for (raft::NodeId id = 1; id <= rounds.world().setup().total(); ++id) {
     followers_.push_back({LastIndexOf(rounds, id), GapOf(rounds, id)});
   }
@@ -47,9 +51,17 @@ uint64_t BacklogWatch::DemandedEntries() const {
   return std::max<uint64_t>((rounds_.passed() - began_) / rounds_per_entry, 1);
 }
 
+bool BacklogWatch::EndPeriodOfTransfers() {
+  const uint64_t timeouts =
+      (rounds_.passed() - began_) / rounds_.world().setup().election_tick;
+  const uint64_t before = std::exchange(chunks_, transfers_.Chunks());
+  return chunks_ - before >=
+         std::max<uint64_t>(timeouts / kTimeoutsPerChunk, 1);
+}
+
 bool BacklogWatch::EndPeriod() {
   const uint64_t demanded = DemandedEntries();
-  bool catches_up = false;
+  bool catches_up = EndPeriodOfTransfers();
   for (raft::NodeId id = 1; id <= followers_.size(); ++id) {
     Follower& before = followers_[id - 1];
     const Follower now = {std::max(before.highest, LastIndexOf(rounds_, id)),

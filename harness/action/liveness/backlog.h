@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/action/liveness/rounds.h"
+#include "harness/action/transfer_watch.h"
 #include "raft/types.h"
 
 namespace harness {
@@ -16,8 +17,9 @@ class BacklogWatch {
   explicit BacklogWatch(const Rounds& rounds);
 
   // Ends the period and begins the next. Returns true if the log of a healthy
-  // member has followed the leader's at the demanded rate. That happens only
-  // finitely often, also if the leader's log keeps growing.
+  // member has followed the leader's at the demanded rate, or a snapshot's
+  // chunks have arrived at theirs. That happens only finitely often, also if
+  // the leader's log keeps growing.
   bool EndPeriod();
 
  private:
@@ -27,6 +29,7 @@ class BacklogWatch {
   };
 
   uint64_t DemandedEntries() const;
+  bool EndPeriodOfTransfers();
 
   const Rounds& rounds_;
   uint64_t began_;
@@ -34,6 +37,8 @@ class BacklogWatch {
   raft::Index backlog_end_;  // The leader's last index at the start.
   bool is_extended_ = false;
   std::vector<Follower> followers_;
+  TransferWatch transfers_;
+  uint64_t chunks_ = 0;  // In the earlier periods.
 };
 
 }  // namespace harness

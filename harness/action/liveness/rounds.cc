@@ -34,7 +34,8 @@ Rounds::Rounds(World& world, const Outside& outside, Doer& doer,
       outside_(outside),
       doer_(doer),
       watch_(watch),
-      actions_max_(ActionsInRoundMax(world)) {}
+      actions_max_(ActionsInRoundMax(world)),
+      transfers_(world) {}
 
 void Rounds::Do(const Action& action) {
   if (over()) return;
@@ -57,7 +58,7 @@ std::string Rounds::Storm() const {
   if (!storm_) return {};
   const std::string storm =
       fmt::format("the nodes were still busy in round {} after {} actions",
-                  passed_, actions_max_);
+                  passed_, actions_max_ + transfers_.Actions());
   const raft::NodeId leader = Leader();
   if (leader == raft::kNone || !world_.can(Capability::kCompact)) return storm;
   return fmt::format("{}, and a new snapshot on leader {} would {}end that",
@@ -77,6 +78,7 @@ bool Rounds::TickAll(const std::function<bool()>& after_tick) {
   ++passed_;
   actions_ = 0;
   actions_max_ = ActionsInRoundMax(world_);
+  transfers_ = TransferWatch(world_);
   for (raft::NodeId id = 1; id <= world_.setup().total(); ++id) {
     if (!world_.member(id).up()) continue;
     if (world_.MayTick(id, 1)) Do({.verb = Verb::kTick, .node = id});
@@ -106,7 +108,8 @@ void Rounds::Pass(const std::function<bool()>& after_tick) {
 void Rounds::Drain() {
   bool busy = true;
   while (busy && !over()) {
-    if (actions_ >= actions_max_) {
+    if (actions_ >= actions_max_ &&
+        actions_ >= actions_max_ + transfers_.Actions()) {
       storm_ = true;
       return;
     }

@@ -9,6 +9,7 @@
 
 #include "harness/action/host.h"
 #include "harness/action/liveness/core.h"
+#include "harness/action/transfer_watch.h"
 #include "harness/world/world.h"
 #include "invariants/view.h"
 
@@ -55,7 +56,8 @@ class Rounds {
   bool TickAll(const std::function<bool()>& after_tick = nullptr);
   // Does all work that there is, and delivers everything, the oldest first,
   // until nothing is left but what waits for slow nodes and stalled disks. A
-  // round in which that takes more than kActionsInRound is a storm.
+  // round in which that takes more than kActionsInRound, besides the transfers
+  // of snapshots, is a storm.
   void Drain();
 
   // Makes clients retry at `node` in every round. kNone: at the leader, once in
@@ -100,6 +102,7 @@ class Rounds {
   uint64_t passed_ = 0;
   uint64_t actions_ = 0;         // In this round.
   uint64_t actions_max_;         // For this round.
+  TransferWatch transfers_;      // In this round.
   uint64_t removed_rounds_ = 0;  // In which a removed node led.
   raft::NodeId retry_at_ = raft::kNone;
   raft::Term wrote_in_ = 0;  // The leader's term at the last new write.

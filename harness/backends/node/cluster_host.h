@@ -89,6 +89,9 @@ class ClusterHost final : public WorkloadHost {
     return live_->hosts[id - 1]->CountCalls();
   }
   bool LacksPublishedId(raft::NodeId id) const override;
+  bool MayRepeat(uint64_t command) const override;
+  const ReturnedResults* results() const override;
+  ChunkCounts chunks() const override { return chunks_; }
   // REQUIRES: no other copy of the world has continued.
   void AddStateTo(raft::Fingerprint& hash) const override;
   uint64_t OriginOf(const raft::Message& label) const override {
@@ -125,6 +128,7 @@ class ClusterHost final : public WorkloadHost {
   // How many of the cluster's actions and commands this world has had.
   size_t actions_ = 0;
   size_t commands_ = 0;
+  ChunkCounts chunks_;
 };
 
 }  // namespace harness::node_sim

@@ -74,8 +74,15 @@ class Events {
   }
 
   void Panic(raft::NodeId node, std::string_view text) {
-    Violate("no_panic", "panic: " + invariants::WithoutNumbers(text),
-            "node {}: {}", node, text);
+    Violate("no_panic", "panic: " + invariants::WithoutNumbers(text), "{}: {}",
+            Name(node), text);
+  }
+
+  // A run of calls alone has no nodes.
+  void SetCallsOnly(bool calls_only) { calls_only_ = calls_only; }
+  // How evidence names the state machine of a node.
+  std::string Name(raft::NodeId node) const {
+    return calls_only_ ? "the instance" : fmt::format("node {}", node);
   }
 
   void Report(std::optional<invariants::Violation> violation) {
@@ -111,6 +118,7 @@ class Events {
   invariants::Milestones* goals_ = nullptr;
   std::vector<std::string>* notes_ = nullptr;
   ViolationFilter* filter_ = nullptr;
+  bool calls_only_ = false;
   bool ended_ = false;
   std::optional<invariants::Violation> violation_;
 };

@@ -116,6 +116,7 @@ class NodeHost {
   bool Receive(const Packet& packet);
   bool Offer(const Packet& packet);
   bool Change(const Action& action);
+  void CountChunk(const raft::Message& sent);
   void Flush();
   void Transmit(const raft::Message& message, size_t packet);
   bool ReportShipments(raft::NodeId lost_to);
@@ -155,6 +156,7 @@ class NodeHost {
   StorageDamage damage_{run_, id_, disk_};
   MachineFaults machine_faults_;
   ChunkGoals chunks_;
+  uint64_t next_offset_ = 0;              // In its last reply to a chunk.
   std::optional<SimFileSystem> backup_;   // From the last start.
   std::optional<size_t> last_heartbeat_;  // The last packet of one to it.
   uint64_t attempts_ = 0;                 // To start.

@@ -12,6 +12,7 @@
 #include "harness/action/check_properties.h"
 #include "harness/backends/node/calls_only/sequences.h"
 #include "harness/backends/node/cluster_host.h"
+#include "harness/backends/node/scaled_limits.h"
 #include "harness/backends/node/settings.h"
 #include "harness/world/setup.h"
 #include "invariants/node_invariants.h"
@@ -138,6 +139,7 @@ class NodeBackend final : public Backend {
         Random(seeds.Next()).Below(kOnDiskOneIn) == 0) {
       cluster.settings.options.back().second = workloads_.back().name;
     }
+    ScaleLimits(sizes, chosen, cluster);
     return cluster;
   }
 

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "harness/action/backend/backend.h"
+#include "harness/action/host_parts.h"
 #include "harness/backends/node/checks/call_entries.h"
 #include "harness/backends/node/checks/facts.h"
 #include "harness/backends/node/checks/log_checks.h"
@@ -36,7 +37,9 @@ struct RunState {
         oracle(used, operations, events),
         facts(cluster.setup.total()),
         log_checks(events),
-        call_entries(operations, events) {}
+        call_entries(operations, events) {
+    events.SetCallsOnly(cluster.settings.calls_only);
+  }
 
   void NoteSnapshot(raft::NodeId id, uint64_t bytes) {
     snapshot_bytes[id] = std::max(snapshot_bytes[id], bytes);
@@ -75,6 +78,7 @@ struct RunState {
   // The largest snapshot that each node has written or restored. It outlives a
   // process, because a state on disk restarts without a Restore.
   std::map<raft::NodeId, uint64_t> snapshot_bytes;
+  ChunkCounts chunks;
 };
 
 // Reports a violation if the history is not linearizable. Returns false if the

@@ -1,10 +1,13 @@
 // The values that each option of a simulated node may have, and their draw.
 #include <algorithm>
+#include <charconv>
 #include <map>
+#include <memory>
 #include <numeric>
 #include <string>
 #include <string_view>
 
+#include "harness/backends/node/scaled_limits.h"
 #include "harness/backends/node/settings.h"
 #include "harness/backends/node/settings_help.h"
 #include "harness/world/random.h"
@@ -221,6 +224,7 @@ std::vector<Option> SettingsOptions() {
     Option& option = options.emplace_back();
     option.name = row.name;
     option.help = HelpOf(row.name);
+    AllowScaledValues(option);
     option.undrawn = row.weights.empty() ? row.undrawn : row.values.size();
     for (const Value& value : row.values) {
       option.values.push_back({.text = value.Text()});
@@ -269,7 +273,12 @@ Settings SettingsOf(const Cluster& cluster) {
     for (const auto& [name, text] : cluster.settings.options) {
       if (name != row.name) continue;
       const auto value = std::ranges::find(row.values, text, &Value::Text);
-      if (value != row.values.end()) settings.*row.member = value->number;
+      if (value != row.values.end()) {
+        settings.*row.member = value->number;
+      } else {
+        std::from_chars(text.data(), std::to_address(text.end()),
+                        settings.*row.member);
+      }
     }
   }
   return settings;

@@ -24,6 +24,8 @@ class Interpreter {
   virtual bool Do(const Action& action) = 0;
   // Ends the background requests and waits for its own checks.
   virtual void BeginLiveness() = 0;
+  // True if every further action would be a no-op.
+  virtual bool HasEnded() const { return false; }
   // Follows the last action, and so may depend on what no fingerprint has.
   virtual void Finish() {}
 };

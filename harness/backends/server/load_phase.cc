@@ -35,6 +35,7 @@ class LoadPhase final : public Interpreter {
     load_.Stop();
     ended_ = true;
   }
+  bool HasEnded() const override { return ended_; }
 
  private:
   using Disturbance = void (LoadPhase::*)(const Action&);

@@ -53,6 +53,7 @@ class ServerHost final : public VirtualTimeHost {
                                   Random& random) const override {
     return server_sim::DrawActions(run().settings, steps, random);
   }
+  bool HasEnded() const override { return simulation_->HasEnded(); }
   Timeline timeline() const override { return run().timeline; }
 
   std::vector<Measurement> measurements() const override {

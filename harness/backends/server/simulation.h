@@ -20,6 +20,7 @@ class Simulation {
   // Runs the checks at the end. Returns false if that of the history was
   // undecided. `histories` counts that check.
   bool Finish(uint64_t& histories);
+  bool HasEnded() const { return phase_ != nullptr && phase_->HasEnded(); }
 
   Run& run() { return run_; }
   const Servers& servers() const { return servers_; }

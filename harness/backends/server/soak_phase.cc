@@ -40,6 +40,7 @@ class SoakPhase final : public Interpreter {
   }
 
   void BeginLiveness() override {}
+  bool HasEnded() const override { return cycles_ != 0; }
 
   void Finish() override {
     uint64_t doublings = 1;

@@ -5,8 +5,8 @@ import itertools
 import subprocess
 import sys
 
-from harness.campaign import (attempts, bisect, called, falls, finish, promote,
-                              subject)
+from harness.campaign import (attempts, bisect, called, failure, falls, finish,
+                              promote, subject)
 from harness.campaign.build import built_program, require_checkout
 from harness.campaign.commands.opening import open_store
 from harness.campaign.commands.options import (add_minimize_for, add_program,
@@ -43,7 +43,8 @@ def tell(store, name, record):
     night = attempts.of_latest_campaign(store.runs().values())
     row = overview.row_of_fall(store, name, record, night)
     print(f"{row['heading']}:\n{row['account']}\n\n{overview.history_of(row)}")
-    print(f"First run: {row['command']}")
+    if failure.is_short(row["command"]):
+        print(f"First run: {row['command']}")
 
 
 def show(store, program, name, trace):

@@ -15,7 +15,7 @@ from harness.campaign.engines.engine import (
     last_words,
     report_in,
 )
-from harness.campaign.engines.shared_options import shared_options
+from harness.campaign.engines.shared_options import CONSTANT_RESULTS, shared_options
 from harness.campaign.engines.strategies import (
     CORE,
     backend_for,
@@ -45,7 +45,8 @@ class RapidCheck(Engine):
     reserved_on_average = True
 
     def __init__(self, program: Any, run_options: Sequence[str]) -> None:
-        self.program, self.options = program, shared_options(program, run_options)
+        self.program = program
+        self.options = [*shared_options(program, run_options), *{CONSTANT_RESULTS} & set(run_options)]
 
     def words(self, first: int, end: int) -> list[str]:
         return [RAPIDCHECK, "--seed", str(first), "--runs", str(end - first),

@@ -7,6 +7,7 @@ from harness.campaign.program import Program
 
 NAMES = ("subject", "reply-timeout", "set", "ignore", "known", "without", "with", "level",
          "watchdog")
+CONSTANT_RESULTS = "--allow-constant-results"  # `explore` has no use for it.
 
 
 def parse(run_options: Sequence[str]) -> tuple[argparse.Namespace, list[str]]:
@@ -20,7 +21,7 @@ def parse(run_options: Sequence[str]) -> tuple[argparse.Namespace, list[str]]:
 def only_for_run(run_options: Sequence[str]) -> list[str]:
     """The options that those commands cannot follow."""
     return [word.partition("=")[0] for word in parse(run_options)[1]
-            if word.startswith("--") and word not in ("--isolate", "--until-violation")]
+            if word.startswith("--") and word not in ("--isolate", "--until-violation", CONSTANT_RESULTS)]
 
 
 def shared_options(program: Program, run_options: Sequence[str]) -> list[str]:

@@ -56,7 +56,7 @@ TEST(BankMutant, KeepsOldState) {
 }
 
 TEST(BankMutant, AliasesLiveState) {
-  ExpectCause(AliasesLiveState(), "the snapshot aliases live state");
+  ExpectCause(AliasesLiveState(), "includes commands from after TakePicture");
 }
 
 TEST(BankMutant, WritesInAQuery) {

@@ -7,6 +7,7 @@
 import json
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
@@ -62,6 +63,23 @@ class ProgramTest(unittest.TestCase):
         for search in "run", "explore":
             self.assertIn("no cluster to continue",
                           self.call(2, BROKEN_BANK, search, "--from", trace))
+
+    def test_accept_stores_the_new_results_of_a_stale_trace(self):
+        trace = self.folder / self.report(1, BROKEN_BANK, "--until-violation")["violations"][0]["minimized"]["trace"]
+        recorded = trace.read_text()
+        trace.write_text(re.sub(r"(?m)^results: \[\d+", "results: [1", recorded))
+        self.assertIn("recorded results", self.call(3, BANK, "replay", trace, "--regression"))
+        self.call(0, BANK, "replay", trace, "--accept")
+        self.call(0, BANK, "replay", trace, "--regression")
+        self.assertIn(re.search(r"(?m)^results: \[\d+", recorded)[0], trace.read_text())
+        self.call(1, BROKEN_BANK, "replay", trace, "--regression")
+
+    def test_each_search_reports_the_same_counts(self):
+        for program, command in (BANK, "run"), (BROKEN_BANK, "rapidcheck"):
+            done = subprocess.run((program, command, "--runs=1", "--json"), cwd=self.folder, text=True,
+                                  check=False, capture_output=True)
+            counts = json.loads(done.stdout)["search"]["state_machine"]
+            self.assertGreater(min(counts["commands"], counts["distinct_results"], counts["queries"]), 0)
 
     def test_the_options_of_a_node_can_be_set(self):
         for program, words in ((BANK, ()), (RAFTPROOF, ("--set", "drive=node"))):

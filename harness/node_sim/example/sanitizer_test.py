@@ -51,6 +51,14 @@ class SanitizerTest(unittest.TestCase):
                 self.assertEqual(
                     self.call(PROGRAM, "replay", "--ignore-fingerprints", "short").returncode, 0)
 
+    def test_constant_results_pass_only_on_request(self):
+        self.folder, self.fault = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())), ""
+        search = PROGRAM, "run", "--runs=1", "--steps=10"
+        done = self.call(*search)
+        self.assertEqual(done.returncode, 3)
+        self.assertIn("add a `query`", done.stdout)
+        self.assertEqual(self.call(*search, "--allow-constant-results").returncode, 0)
+
     def test_the_count_of_replays_is_printed_once(self):
         self.assertEqual(len(re.findall(r"replayed \d+ inputs", self.fuzz("").stderr)), 1)
 

@@ -253,7 +253,9 @@ TEST(ReplayTrace, ReportsStaleActionsAndFailsOnThemOnRequest) {
   EXPECT_TRUE(failed.error.contains("2 " + Describe(trace.actions[1])))
       << failed.error;
 
-  ASSERT_TRUE(AcceptNoOps(path, 2));
+  ReplayResult accepted;
+  accepted.no_ops = 2;
+  ASSERT_TRUE(AcceptReplay(path, accepted));
   EXPECT_TRUE(ReplayTrace(Counting(), path, strict));
 }
 

@@ -34,6 +34,7 @@ void GuideFlags::AddTo(CLI::App& command) {
 
 bool GuideFlags::Load(CampaignSpec& spec) const {
   spec.first.guided = guided_ || path_;
+  if (spec.first.guided) spec.guide.emplace();
   if (recipe_) {
     raft::Result<RunRecipe> recipe = ParseRecipe(*recipe_);
     if (!recipe) return RefuseOption("--vary", recipe.error());
@@ -43,7 +44,7 @@ bool GuideFlags::Load(CampaignSpec& spec) const {
   raft::Result<Guide> guide = ReadGuide(*path_);
   if (!guide) return RefuseOption("--guide", guide.error());
   spec.guide = *std::move(guide);
-  return Save(spec.guide);
+  return Save(*spec.guide);
 }
 
 bool GuideFlags::Save(const Guide& guide) const {

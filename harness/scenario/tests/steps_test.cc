@@ -1,3 +1,4 @@
+#include <fmt/format.h>
 #include <gtest/gtest-spi.h>
 #include <gtest/gtest.h>
 
@@ -203,6 +204,94 @@ TEST_P(Steps, AQueryReadsKeysThatOnlyTheSearchWrites) {
         "written", [&](const auto& all) { return !all[0].query(key).empty(); });
     EXPECT_GT(cluster.Fuzz({.runs = 10}).sometimes.at("written"), 0);
   }
+}
+
+TEST_P(Steps, CallsReachTheNewLeaderOfTheirSide) {
+  const std::vector<std::function<void(TestCluster&)>> faults = {
+      [](TestCluster& cluster) { cluster.Isolate(1); },
+      [](TestCluster& cluster) { cluster.Remove(1); },
+      [](TestCluster& cluster) { cluster.Partition({1, 5}); },
+      [](TestCluster& cluster) {
+        for (const raft::NodeId peer : {3, 4, 5}) cluster.Cut(1, peer);
+      }};
+  for (const auto& fault : faults) {
+    for (const bool reads_first : {true, false}) {
+      TestCluster cluster(On({.nodes = 5}));
+      cluster.Elect(1);
+      const std::string old = cluster.Write(1, "x");
+      fault(cluster);
+      if (reads_first) {
+        EXPECT_EQ(cluster.Read(2, "x"), old);
+      }
+      const std::string value = cluster.Write(2, "x");
+      EXPECT_EQ(cluster.Read(2, "x"), value);
+    }
+  }
+}
+
+TEST(Scenario, AWriteGoesToTheLeaderIfItsNodeDoesNotForward) {
+  TestCluster cluster({.set = {"no_proposal_forwarding=all"}});
+  cluster.Elect(1);
+  const std::string value = cluster.Write(2, "x");
+  EXPECT_EQ(cluster.Read(3, "x"), value);
+}
+
+// Counts its commands, and has no sessions.
+class Tally final : public raft::StateMachine {
+  raft::Result<std::string> Apply(const raft::Entry&) override {
+    return std::to_string(++count_);
+  }
+  raft::Result<std::string> Changed(const raft::Entry&,
+                                    const raft::MembershipChange&) override {
+    return "";
+  }
+  std::string Query(std::string_view) override {
+    return std::to_string(count_);
+  }
+  Picture TakePicture() override {
+    return Bytes([text = std::to_string(count_) + std::string(200'000, ' ')] {
+      return text;
+    });
+  }
+  raft::Result<void> Restore(const raft::Snapshot& from) override {
+    count_ = std::stoull(std::string(from.data.view()));
+    return {};
+  }
+  uint64_t count_ = 0;
+};
+
+Workload Tallying() {
+  return {.make = [] { return std::make_unique<Tally>(); },
+          .command = [](Draw&) { return "add"; },
+          .query = [](Draw&) { return "count"; }};
+}
+
+TEST(Scenario, AWriteWithAnUnknownOutcomeIsNotRepeatedWithoutRetries) {
+  TestCluster cluster({.workload = Tallying()});
+  cluster.Elect(1);
+  // Node 2 reaches the leader, and does not learn of the commit.
+  cluster.Hold({.to = 2, .type = kApp});
+  cluster.Always("applied once",
+                 [](const auto& all) { return all[0].query("") != "2"; });
+  ExpectFailure("the response to the write", [&] { cluster.Write(2, "add"); });
+}
+
+TEST(Scenario, AStepWaitsForATransferOfAnyLength) {
+  TestCluster cluster(
+      {.set = {"snapshot_chunk_bytes=40"}, .workload = Tallying()});
+  cluster.Elect(1);
+  cluster.Tick(10);
+  cluster.Crash(3);
+  cluster.Write(1, "add");
+  cluster.Compact(1);
+  cluster.Restart(3);
+  cluster.RunUntil("node 3 to catch up",
+                   [](const auto& all) { return all[2].query("") == "1"; });
+}
+
+TEST(Scenario, AFuzzWithAnIneffectiveSettingIsInconclusive) {
+  TestCluster cluster({.set = {"drive=sync", "threads=1"}});
+  EXPECT_TRUE(cluster.Fuzz({.runs = 1}).error.contains("cannot take effect"));
 }
 
 TEST(Scenario, ASubstituteForAFaultIsPrinted) {
@@ -438,8 +527,10 @@ TEST(Workload, SimulateReportsAFailureBeforeItMinimizes) {
   const SimulationResult found =
       Simulate(Journaling({Always("one leader", std::not_fn(HasTwoLeaders))}));
   const std::string text = testing::internal::GetCapturedStderr();
-  EXPECT_LT(text.find("does not hold\n  full trace: "),
-            text.find("Minimizing"));
+  EXPECT_LT(
+      text.find(fmt::format(
+          "user_property violated with seed {}\n  full trace: ", found.seed)),
+      text.find("Minimizing"));
   std::string full = found.trace_path;
   EXPECT_TRUE(std::filesystem::exists(full.erase(full.rfind(".min"), 4)));
 }

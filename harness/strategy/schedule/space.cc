@@ -97,6 +97,8 @@ raft::Result<Played> ScheduleSpace::Run(const Schedule& schedule,
     if (trace_.violation) trace_ = running.trace();
     started = nullptr;
     if (coverage != nullptr) *coverage = CoverageOf(world);
+    if (const ReturnedResults* const results = ResultsOf(world))
+      played.sizes = results->counts.largest;
     played.record = std::move(world.record);
     played.crashed = world.crash != nullptr;
   }

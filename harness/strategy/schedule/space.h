@@ -22,6 +22,7 @@ namespace harness {
 struct Played {
   Trace trace;  // Ready for Complete, if it has a violation.
   Record record;
+  WorkloadSizes sizes;
   bool crashed = false;  // Or hung, in the child process of an isolated run.
 };
 

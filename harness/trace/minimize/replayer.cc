@@ -78,9 +78,13 @@ std::vector<Cluster> Replayer::Plainer(const Candidate& from,
     return plainer;
   }
   const size_t at = setting - SetupFields().size();
-  for (const Option::Value& value : backend_.info().options[at].values) {
-    if (cluster.settings.options[at].second == value.text) break;
+  const Option& option = backend_.info().options[at];
+  const std::string& current = cluster.settings.options[at].second;
+  for (const Option::Value& value : option.values) {
+    if (current == value.text) break;
     plainer.emplace_back(cluster).settings.options[at].second = value.text;
+    // The other values are too small for a workload with a scaled limit.
+    if (!option.Lists(current)) break;
   }
   return plainer;
 }

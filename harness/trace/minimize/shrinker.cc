@@ -155,7 +155,11 @@ bool Shrinker::TryWith(const Candidate& candidate, Renaming renaming) {
   if (!budget_.Proceed(best_.steps.size())) return false;
   TrialResult result = replayer_.Replay(
       candidate, {.renaming = renaming, .checks_end = at_end_});
-  budget_.Spend(result.actions);
+  // A call alone costs a fraction of a cluster's action.
+  constexpr uint64_t kCallsPerAction = 10;
+  budget_.Spend(replayer_.can(Capability::kCallsOnly)
+                    ? result.actions / kCallsPerAction
+                    : result.actions);
   choice_ = result.choice;
   if (!result.violation || SignatureOf(*result.violation) != signature_ ||
       result.steps.size() > length_max_) {

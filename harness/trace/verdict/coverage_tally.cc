@@ -10,12 +10,33 @@
 #include "harness/action/check_properties.h"
 #include "harness/action/host.h"
 #include "harness/action/host_parts.h"
+#include "harness/flags/plural.h"
 #include "invariants/goal_needs.h"
 #include "invariants/subject_invariants.h"
 
 namespace harness {
 
 using invariants::Milestone;
+
+namespace {
+
+std::string RequestsText(std::string_view kind, const RequestCounts& requests) {
+  const size_t distinct = requests.results.size();
+  return fmt::format("  {}: {}, with {}{}\n", kind, requests.count,
+                     distinct == RequestCounts::kDistinctMax ? "at least " : "",
+                     Plural(distinct, "distinct result"));
+}
+
+std::string WorkloadText(const WorkloadCounts& counts) {
+  return fmt::format(
+      "\nThe state machine:\n{}{}  snapshots: {}, of up to {}\n  restores: "
+      "{}\n",
+      RequestsText("commands", counts.commands),
+      RequestsText("queries", counts.queries), counts.snapshots,
+      Plural(counts.largest.snapshot, "byte"), counts.restores);
+}
+
+}  // namespace
 
 RunCoverage CoverageOf(const World& world) {
   const Record& record = world.record;
@@ -44,6 +65,8 @@ RunCoverage CoverageOf(const World& world) {
   if (const VirtualTimeHost* host = VirtualTimeOf(world)) {
     coverage.measurements = host->measurements();
   }
+  if (const ReturnedResults* const results = ResultsOf(world))
+    coverage.workload = results->counts;
   // Reads then go through the log, as commands.
   if (!world.can(Capability::kRead)) {
     coverage.ignored.emplace_back("reads_are_fresh");
@@ -53,7 +76,14 @@ RunCoverage CoverageOf(const World& world) {
   return coverage;
 }
 
+void CoverageTally::AddWorkload(const std::optional<WorkloadCounts>& counts) {
+  if (!counts) return;
+  if (!workload_) workload_.emplace();
+  workload_->Add(*counts);
+}
+
 void CoverageTally::Add(const RunCoverage& run) {
+  AddWorkload(run.workload);
   applied_ += run.applied;
   histories_ += run.histories;
   undecided_ += run.undecided;
@@ -78,6 +108,7 @@ void CoverageTally::Add(const RunCoverage& run) {
 }
 
 void CoverageTally::Merge(const CoverageTally& other) {
+  AddWorkload(other.workload_);
   applied_ += other.applied_;
   histories_ += other.histories_;
   undecided_ += other.undecided_;
@@ -140,7 +171,8 @@ std::string MeasurementsText(const CoverageTally& tally) {
                     count == 0 ? "never true"
                                : fmt::format("true after {} actions", count));
   }
-  return table;
+  const auto& workload = tally.workload();
+  return (workload ? WorkloadText(*workload) : "") + table;
 }
 
 }  // namespace harness

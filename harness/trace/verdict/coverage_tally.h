@@ -6,11 +6,13 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "harness/action/timeline.h"
+#include "harness/action/workload_counts.h"
 #include "harness/world/world.h"
 #include "invariants/goal_needs.h"
 #include "invariants/milestones.h"
@@ -29,6 +31,8 @@ struct RunCoverage {
   invariants::Milestones reached = {};
   std::map<std::string, uint64_t> user_goals = {};  // See UserGoals.
   bool skipped_liveness = false;  // Although it ended by itself.
+  // Of a user's state machine, with the prefix.
+  std::optional<WorkloadCounts> workload = std::nullopt;
 };
 
 // Sets all but `skipped_liveness`, with the counts of the world's record.
@@ -42,6 +46,7 @@ class CoverageTally {
   uint64_t applied() const { return applied_; }
   uint64_t histories() const { return histories_; }
   uint64_t undecided() const { return undecided_; }
+  const std::optional<WorkloadCounts>& workload() const { return workload_; }
   // The actions of the runs to which `goal` applied.
   uint64_t ActionsOf(invariants::Milestone goal) const {
     return actions_[static_cast<size_t>(goal)];
@@ -71,6 +76,7 @@ class CoverageTally {
 
  private:
   std::vector<std::string> Goals(bool reached) const;
+  void AddWorkload(const std::optional<WorkloadCounts>& counts);
 
   uint64_t applied_ = 0;
   uint64_t histories_ = 0;
@@ -79,10 +85,12 @@ class CoverageTally {
   invariants::Milestones reached_;
   std::map<std::string, uint64_t> user_goals_;
   std::set<std::string> ignored_;
+  std::optional<WorkloadCounts> workload_;
   std::map<std::string, std::vector<uint64_t>> measured_;
 };
 
-// The measurements, and the counts of the user's goals. May be empty.
+// The measurements, and the counts of the user's state machine and goals. May
+// be empty.
 std::string MeasurementsText(const CoverageTally& tally);
 
 }  // namespace harness

@@ -29,6 +29,18 @@ void AddRecord(const SearchRecord& record, nlohmann::json& report) {
                       {"undecided_histories", record.coverage.undecided()},
                       {"reached", record.coverage.Reached()},
                       {"ended_by_itself", record.stopped.empty()}};
+  if (const auto& counts = record.coverage.workload()) {
+    report["search"]["state_machine"] = {
+        {"commands", counts->commands.count},
+        {"distinct_results", counts->commands.results.size()},
+        {"queries", counts->queries.count},
+        {"distinct_query_results", counts->queries.results.size()},
+        {"snapshots", counts->snapshots},
+        {"restores", counts->restores},
+        {"largest_command", counts->largest.command},
+        {"largest_result", counts->largest.result},
+        {"largest_snapshot", counts->largest.snapshot}};
+  }
   report["not_reached"] = verdict.not_reached;
   report["ignored"] = verdict.ignored;
   report["without"] = verdict.without;

@@ -44,6 +44,14 @@ std::string WhyInconclusive(const SearchRecord& record) {
   }
   if (why.empty() && !record.is_replay && record.coverage.applied() == 0)
     return "the search applied no action";
+  const auto& workload = record.coverage.workload();
+  if (why.empty() && record.needs_varying_results && workload &&
+      !workload->HasVaried()) {
+    return "every command and every query always had the same result, so the "
+           "search could not see the state. Check that the commands are valid, "
+           "and add a `query` that shows the state. The option "
+           "allow_constant_results (--allow-constant-results) waives this";
+  }
   return why;
 }
 

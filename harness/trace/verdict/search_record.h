@@ -18,6 +18,8 @@ struct SearchRecord {
   bool is_replay = false;              // It needs no action of its own.
   std::vector<std::string> requested;  // Settings and bounds, as `name=value`.
   NoEffect ineffective;  // The requests and properties that cannot take effect.
+  // Only the results of the user's state machine can show a bug of it.
+  bool needs_varying_results = false;
 
   // What happened.
   CoverageTally coverage;

@@ -9,27 +9,41 @@
 namespace harness::node_sim {
 namespace {
 
-constexpr size_t kCallsPerRun = 60;
+// A change of the instance repeats the log, so a run has only as many as one of
+// this length.
+constexpr uint64_t kUsualCalls = 60;
+// A longer run follows the generator's whole distribution, so that tables grow.
+constexpr uint64_t kShortCallsMax = 120;
+constexpr uint64_t kVariantsOfALongRun = uint64_t{1} << 20U;
+// Each command may take an fsync there.
+constexpr uint64_t kCallsInRealFoldersMax = 480;
 constexpr uint64_t kCallClients = 4;
 
 // Swarm testing: each run has its own clients, variety and mixture of calls.
 class CallDrawer {
  public:
-  CallDrawer(const Workload& workload, Random& random)
+  CallDrawer(const Workload& workload, uint64_t calls, Random& random)
       : random_(random),
         clients_(random.Below(2) == 0 ? kCallClients
                                       : 1 + random.Below(kCallClients)),
-        variants_(uint64_t{4} << (2 * random.Below(4))),
-        has_queries_(workload.query != nullptr),
-        verbs_(24, Verb::kPropose) {
+        variants_(calls > kShortCallsMax
+                      ? kVariantsOfALongRun
+                      : uint64_t{4} << (2 * random.Below(4))),
+        has_queries_(workload.query != nullptr) {
+    const size_t stretch = std::max<uint64_t>(calls / kUsualCalls, 1);
+    verbs_.assign(24 * stretch, Verb::kPropose);
     const auto offer = [&](Verb verb, size_t share) {
       verbs_.insert(verbs_.end(), share * random_.Below(4), verb);
     };
     offer(Verb::kRestore, 1);
     offer(Verb::kIsolate, 1);
     verbs_.insert(verbs_.end(), random.Below(2), Verb::kSnapshot);
-    if (has_queries_) offer(Verb::kRead, 4);
-    if (workload.retries) offer(Verb::kRetry, 2);
+    if (has_queries_) {
+      offer(Verb::kRead, 4 * stretch);
+      if (calls > kShortCallsMax)
+        verbs_.insert(verbs_.end(), 2 * stretch, Verb::kRead);
+    }
+    if (workload.retries) offer(Verb::kRetry, 2 * stretch);
     if (workload.open == nullptr) return;
     for (const Verb verb : {Verb::kSync, Verb::kKill, Verb::kCrash})
       offer(verb, 1);
@@ -100,11 +114,17 @@ Cluster CallsCluster(const SubjectSettings& base, uint64_t jitter_seed) {
   return cluster;
 }
 
-std::vector<Action> DrawCalls(const Workload& workload, Random& random) {
-  CallDrawer drawer(workload, random);
+// A long run restores its large state at least once, and then continues.
+std::vector<Action> DrawCalls(const Workload& workload, uint64_t calls,
+                              Random& random) {
+  if (workload.real_folders) calls = std::min(calls, kCallsInRealFoldersMax);
+  CallDrawer drawer(workload, calls, random);
   std::vector<Action> actions;
-  while (actions.size() < kCallsPerRun) drawer.AddNext(actions);
-  actions.resize(kCallsPerRun);
+  while (actions.size() < calls - (calls / 8)) drawer.AddNext(actions);
+  if (calls > kShortCallsMax)
+    actions.push_back({.verb = Verb::kRestore, .key = random.Below(2)});
+  while (actions.size() < calls) drawer.AddNext(actions);
+  actions.resize(calls);
   return actions;
 }
 

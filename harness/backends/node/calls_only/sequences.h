@@ -16,7 +16,9 @@ namespace harness::node_sim {
 // It keeps the ignored invariants and the isolation of `base`.
 Cluster CallsCluster(const SubjectSettings& base, uint64_t jitter_seed);
 
-std::vector<Action> DrawCalls(const Workload& workload, Random& random);
+// Returns `calls` actions, or fewer with real folders.
+std::vector<Action> DrawCalls(const Workload& workload, uint64_t calls,
+                              Random& random);
 
 // Returns runs that repeat the calls which led to the last call of `run`.
 std::vector<CallsRun> ProjectCalls(const RunState& run, const Cluster& cluster);

@@ -1,6 +1,7 @@
 #include "harness/backends/node/checks/checked_machine.h"
 
 #include <algorithm>
+#include <cstring>
 #include <exception>
 #include <memory>
 #include <stdexcept>
@@ -19,6 +20,14 @@ namespace {
 
 std::unexpected<raft::Error> InjectedError() {
   return raft::Fail(raft::ErrorCode::kIo, std::string(kInjected));
+}
+
+// A state machine may reuse its buffer as soon as `put` returns.
+void PutAndOverwrite(const raft::StateMachine::Put& put,
+                     std::string_view piece) {
+  std::string buffer(piece);
+  put(buffer);
+  explicit_bzero(buffer.data(), buffer.size());
 }
 
 }  // namespace
@@ -45,8 +54,8 @@ auto CheckedMachine::Guarded(std::string_view method, const Call& call) {
     throw std::runtime_error(std::string(kInjected));
   }
   run_.events.Violate(kNoMachineFailure, KeyOfException(method, message),
-                      "{} throws on node {}, which stops the node: {}", method,
-                      instance_.node, text);
+                      "{} throws on {}, and an exception stops a node: {}",
+                      method, Name(), text);
   return decltype(call())();
 }
 
@@ -80,8 +89,8 @@ raft::Result<void> CheckedMachine::FlushState() {
   if (disk_error_) return std::unexpected(*disk_error_);
   if (!flushed) {
     run_.events.Violate(kNoMachineFailure, "flush_error",
-                        "FlushState fails on node {}, which stops the node: {}",
-                        instance_.node, flushed.error().Text());
+                        "FlushState fails on {}, and an error stops a node: {}",
+                        Name(), flushed.error().Text());
   }
   return flushed;
 }
@@ -201,7 +210,7 @@ bool CheckedMachine::Accepts(const raft::Entry& entry,
   }
   const bool accepted = Guarded("Accepts", [&] {
     const Committed shown = WithWorkloadContext(entry, {.change = change});
-    return instance_.machine->Accepts(shown.entry, shown.change.value().change);
+    return instance_.caller->Accepts(shown.entry, shown.change.value().change);
   });
   run_.accepted.emplace(entry.index, accepted);
   last_asked_ = {.index = entry.index, .accepted = accepted};
@@ -271,9 +280,9 @@ void CheckedMachine::CheckNotAliased(const WrittenSnapshot& written,
     return;
   }
   run_.events.Violate(kReplicasMatchReference, kAliasedSnapshot.key,
-                      "node {} writes the snapshot {}, but its state at "
+                      "{} writes the snapshot {}, but its state at "
                       "TakePicture was {}. {}",
-                      instance_.node, Excerpt(later), Excerpt(at_once),
+                      Name(), Excerpt(later), Excerpt(at_once),
                       kAliasedSnapshot.text);
 }
 
@@ -303,7 +312,7 @@ raft::StateMachine::Picture CheckedMachine::Observed(Picture picture,
     if (!bytes && stored_.disk_failed()) return bytes;
     if (!bytes) {
       run_.events.Violate(kNoMachineFailure, "snapshot_error",
-                          "a snapshot fails on node {}: {}", instance_.node,
+                          "a snapshot fails on {}: {}", Name(),
                           bytes.error().Text());
     } else if (!first->has_value()) {
       *first = *bytes;
@@ -316,9 +325,9 @@ raft::StateMachine::Picture CheckedMachine::Observed(Picture picture,
               [&] { CheckNotAliased(written, at_once, *bytes); });
     } else if (*first != *bytes) {
       run_.events.Violate(kNoMachineFailure, "snapshot_varies",
-                          "a snapshot's function on node {} writes other bytes "
+                          "a snapshot's function on {} writes other bytes "
                           "when it is called again",
-                          instance_.node);
+                          Name());
     }
     return bytes;
   };
@@ -327,8 +336,8 @@ raft::StateMachine::Picture CheckedMachine::Observed(Picture picture,
     const raft::Result<std::string> bytes = write();
     if (!bytes) return std::unexpected(bytes.error());
     const std::string_view all = *bytes;
-    put(all.substr(0, all.size() / 2));
-    put(all.substr(all.size() / 2));
+    PutAndOverwrite(put, all.substr(0, all.size() / 2));
+    PutAndOverwrite(put, all.substr(all.size() / 2));
     return {};
   };
 }

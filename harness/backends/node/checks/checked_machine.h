@@ -95,6 +95,7 @@ class CheckedMachine final : public raft::StateMachine {
   std::optional<QueryResult> TakeResult(const Operation& query);
 
  private:
+  std::string Name() const { return run_.events.Name(instance_.node); }
   // Returns false if the call is a violation.
   bool MayRun(std::string_view method, WorkerId worker);
   Committed WithWorkloadContext(const raft::Entry& entry,

@@ -1,13 +1,16 @@
 #include "harness/backends/node/checks/diagnosis.h"
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <exception>
 #include <memory>
+#include <ranges>
 #include <span>
 #include <utility>
 #include <vector>
 
+#include "harness/backends/node/checks/short_lived_arguments.h"
 #include "harness/backends/node/workload_files.h"
 #include "raft/base/payload.h"
 
@@ -16,46 +19,47 @@ namespace {
 
 constexpr Finding kNondeterministic = {
     "nondeterministic",
-    "Cause: the state machine is not deterministic: instances that get the "
-    "same calls disagree. Look for clocks, random numbers, addresses and "
-    "shared or uninitialized variables"};
+    "Cause: the state machine is not deterministic. The same calls give "
+    "different results on two new instances. Look for clocks, random numbers, "
+    "addresses, and shared or uninitialized variables"};
 constexpr Finding kCommandsAlone = {
     "commands_alone",
-    "Cause: these commands have this effect on a single instance, without any "
-    "fault"};
+    "Cause: these commands break the check by themselves, on a single instance "
+    "and without any fault. The bug is in Apply or in the check"};
 constexpr Finding kRetry = {
     "retry_applied_twice",
-    "Cause: a retried command took effect twice. Apply must recognize a "
-    "repeat, for example by its client and sequence number"};
+    "Cause: a retried command took effect twice. A client may send a command "
+    "again, so Apply must recognize the repeat, for example by its client and "
+    "sequence number"};
 constexpr Finding kQueryWrites = {
     "query_writes",
-    "Cause: Query changes the state: without its earlier queries the instance "
-    "agrees with the reference"};
+    "Cause: Query changes the state. The result is right if the earlier "
+    "queries are left out. Query must only read"};
 constexpr Finding kRestoreKeepsState = {
     "restore_keeps_state",
-    "Cause: Restore keeps part of the old state: a new instance that restores "
-    "the same snapshot agrees with the reference"};
+    "Cause: Restore keeps part of the old state. Clear every container and "
+    "cache before you load the snapshot"};
 constexpr Finding kRestoreKeepsInitialState = {
     "restore_keeps_state",
-    "Cause: Restore keeps part of the old state: a new and a used instance "
-    "that restore the snapshot then write different ones, and a longer one "
-    "than they read. Look for a container that is not cleared, or a field "
-    "that is not assigned"};
+    "Cause: Restore keeps part of the old state, and adds the snapshot to it. "
+    "Clear every container, and assign every field"};
 constexpr Finding kRestoreSkipsState = {
     "restore_keeps_state",
-    "Cause: Restore does not replace the whole state: a new and a used "
-    "instance that restore the snapshot then write different ones. Look for a "
-    "field that is saved but not restored"};
+    "Cause: Restore leaves part of the state unchanged. Look for a field that "
+    "is saved but not restored"};
 constexpr Finding kRestoreLosesState = {
     "restore_loses_state",
-    "Cause: Restore loses or alters state: a new and a used instance that "
-    "restore the snapshot then write the same one, but not the one that they "
-    "read. Look for a field that is reset, misread or wrongly derived"};
+    "Cause: Restore loses or alters state that the snapshot contains. Look for "
+    "a field that it resets, misreads or computes wrongly"};
 constexpr Finding kIncompleteSnapshot = {
     "incomplete_snapshot",
-    "Cause: state is missing from the snapshot: instances that write the same "
-    "snapshot behave differently. Look for a field that is neither saved nor "
-    "rebuilt, or for the iteration order of a hash container"};
+    "Cause: state is missing from the snapshot. Save every field in "
+    "TakePicture, or rebuild it in Restore. The iteration order of a hash "
+    "container is state too"};
+constexpr Finding kKeepsView = {
+    "keeps_view",
+    "Cause: the state machine keeps a view or pointer into an argument, which "
+    "a node frees after the call. Copy the bytes, or keep the raft::Payload"};
 constexpr Finding kReorderedResult = {
     "iteration_order",
     "Observation: after Restore, the result has the same items in another "
@@ -175,6 +179,20 @@ class Repeater {
     return Agreed(calls, SnapshotOf);
   }
 
+  // True if `observe` or a snapshot depends on how long the arguments live.
+  bool NeedsArguments(CallSpan calls, const Observer& observe) const {
+    return std::ranges::any_of(
+        std::array<Observer, 2>{observe, SnapshotOf}, [&](const Observer& one) {
+          const std::optional<std::string> agreed = Agreed(calls, one);
+          const MachinePtr machine = NewMachine(workload_);
+          ShortLivedArguments caller(*machine);
+          return agreed && *agreed != ResultOf([&] {
+                   Repeat(caller, calls);
+                   return one(*machine);
+                 });
+        });
+  }
+
   Pictures PicturesOf(const WrittenSnapshot& written) const {
     const MachinePtr machine = NewMachine(workload_);
     Pictures pictures;
@@ -193,7 +211,7 @@ class Repeater {
   bool ResultsRecur(size_t position) const {
     const MachinePtr machine = NewMachine(workload_);
     return std::ranges::all_of(
-        std::span(log_).first(position), [&](const Committed& committed) {
+        log_ | std::views::take(position), [&](const Committed& committed) {
           return committed.is_repeat ||
                  ApplyTo(*machine, committed) == committed.result;
         });
@@ -234,6 +252,11 @@ class Experiments {
     return agreed.value_or("");
   }
   bool Agrees(CallSpan calls) { return Observe(calls) == correct_; }
+  // The other experiments have permanent arguments.
+  Finding Unrepeatable(CallSpan calls) const {
+    return repeater_.NeedsArguments(calls, mismatch_.observe) ? kKeepsView
+                                                              : kUnrepeatable;
+  }
 
   Finding Compare() {
     const MachineHistory& history = mismatch_.history;
@@ -254,7 +277,7 @@ class Experiments {
   // Removes parts of the wrong instance's history until it agrees.
   Finding Explain(MachineHistory history) {
     const std::string wrong = Observe(history);
-    if (wrong == correct_) return kUnrepeatable;
+    if (wrong == correct_) return Unrepeatable(history);
     const bool reordered = IsReordering(wrong, correct_);
     for (;;) {
       std::erase_if(history, [](const MachineCall& call) {
@@ -283,7 +306,7 @@ class Experiments {
     if (AgreesWith(pictures.first, since)) {
       const bool aliased = AgreesWith(pictures.second, since) &&
                            !AgreesWith(pictures.late, since);
-      return aliased ? kAliasedSnapshot : kUnrepeatable;
+      return aliased ? kAliasedSnapshot : Unrepeatable(CallsBefore(written));
     }
     return reordered ? kReorderedResult : ExplainRestore(since);
   }

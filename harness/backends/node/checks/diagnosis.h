@@ -38,9 +38,9 @@ struct Finding {
 
 inline constexpr Finding kAliasedSnapshot = {
     "snapshot_aliases_state",
-    "Cause: the snapshot aliases live state: its bytes change when commands "
-    "are applied after TakePicture. The function that TakePicture returns must "
-    "own a copy"};
+    "Cause: the snapshot includes commands from after TakePicture. The "
+    "function that TakePicture returns runs later, so it must own a copy of "
+    "the state"};
 
 Finding Diagnose(const Workload& workload, const CommittedLog& log,
                  const Mismatch& mismatch);

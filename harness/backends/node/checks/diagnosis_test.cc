@@ -289,7 +289,7 @@ TEST(Diagnosis, AliasingNeedsACommandAfterThePicture) {
   aliased.Commit(1, "a").TakePicture().Commit(1, "b").Install();
   EXPECT_TRUE(
       aliased.Query(2, "total")
-          .Finds("snapshot_aliases_state", "Cause: the snapshot aliases"));
+          .Finds("snapshot_aliases_state", "Cause: the snapshot includes"));
   EXPECT_TRUE(
       Replicas({.aliases = true}).TakePicture().Commit(1, "a").Aliases());
   EXPECT_FALSE(

@@ -53,6 +53,11 @@ bool CheckHistory(RunState& run, uint64_t& checked) {
   if (const lin::PartReport* const part = report.First(lin::Verdict::kNot)) {
     run.events.Violate("linearizability", "node.model", "{}",
                        lin::InOneLine(history, model, *part));
+    for (const lin::Witness& witness : part->finding.conflict) {
+      const lin::Operation& named =
+          history.operations[part->part[witness.position]];
+      run.oracle.results().Name(run.operations.all()[named.process]);
+    }
   }
   return report.verdict != lin::Verdict::kUndecided;
 }

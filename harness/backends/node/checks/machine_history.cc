@@ -1,5 +1,6 @@
 #include "harness/backends/node/checks/machine_history.h"
 
+#include <algorithm>
 #include <string_view>
 #include <variant>
 
@@ -13,8 +14,10 @@ class SmallPieces final : public raft::SnapshotSource {
 
   uint64_t size() const override { return size_; }
   raft::Result<std::string_view> Next() override {
-    constexpr size_t kPieceBytes = 7;
-    const std::string_view piece = rest_.substr(0, kPieceBytes);
+    constexpr uint64_t kPieceBytesMin = 7;
+    constexpr uint64_t kPiecesMax = 101;
+    const std::string_view piece =
+        rest_.substr(0, std::max(kPieceBytesMin, size_ / kPiecesMax));
     rest_.remove_prefix(piece.size());
     return piece;
   }

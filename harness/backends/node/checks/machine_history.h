@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <optional>
 #include <string>
 #include <vector>
@@ -44,7 +45,8 @@ struct Committed {
 };
 
 // A state machine's *position* is the number of these that it has applied.
-using CommittedLog = std::vector<Committed>;
+// Its entries never move, so they are permanent arguments.
+using CommittedLog = std::deque<Committed>;
 
 struct WrittenSnapshot {
   raft::Snapshot snapshot;
@@ -57,7 +59,7 @@ struct WrittenSnapshot {
 // Calls Apply or Changed.
 raft::Result<std::string> ApplyTo(raft::StateMachine& machine,
                                   const Committed& committed);
-// Calls Restore, or RestoreFrom with pieces of a few bytes.
+// Calls Restore, or RestoreFrom with small pieces.
 raft::Result<void> RestoreTo(raft::StateMachine& machine,
                              const raft::Snapshot& snapshot, bool in_pieces);
 // Returns the bytes that `picture` writes.

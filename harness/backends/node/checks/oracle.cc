@@ -55,6 +55,7 @@ MachineHistory CallsOfFirstReplica(const Committed& committed) {
 
 Instance Oracle::InstanceOf(raft::NodeId node, MachinePtr machine) {
   return {.node = node,
+          .caller = std::make_shared<ShortLivedArguments>(*machine),
           .machine = std::move(machine),
           .history = &histories_.emplace_back()};
 }
@@ -133,22 +134,24 @@ bool Oracle::Append(const Instance& instance, Committed committed) {
     if (!is_new && !workload_.retries && !operations_.equal_bytes()) {
       events_.Violate("only_calls_are_applied", "node.applied_twice",
                       "node {} applies {}, a copy of entry {}. Cause: the "
-                      "library duplicated the command, since no client resent "
-                      "it",
+                      "library duplicated the command, which no client resent. "
+                      "The bug is not in the state machine",
                       instance.node, Describe(committed), first->second);
       return false;
     }
   }
   if (reference_ == nullptr) reference_ = NewMachine(workload_);
-  if (!committed.is_repeat) {
-    committed.result = TextOf(ApplyTo(*reference_, committed));
+  Committed& known = log_.emplace_back(std::move(committed));
+  if (!known.is_repeat) {
+    known.result = TextOf(ApplyTo(*reference_, known));
+    if (known.operation != nullptr)
+      results_.Add(*known.operation, known.result);
   }
   using invariants::Milestone;
-  if (committed.is_repeat) events_.Reach(Milestone::kCommandRepeated);
-  if (committed.change && !committed.change->made) {
+  if (known.is_repeat) events_.Reach(Milestone::kCommandRepeated);
+  if (known.change && !known.change->made) {
     events_.Reach(Milestone::kChangeRefused);
   }
-  log_.push_back(std::move(committed));
   return true;
 }
 
@@ -202,11 +205,12 @@ std::string Oracle::Apply(Instance& instance, Committed committed) {
   Committed& known = log_[instance.position];
   const raft::Result<std::string> result =
       instance.write({.position = instance.position + 1}, known.entry.index,
-                     [&] { return ApplyTo(*instance.machine, known); });
+                     [&] { return ApplyTo(*instance.caller, known); });
   if (!result) {
     events_.Violate(kNoMachineFailure, "apply_error",
-                    "{} fails on node {}, which stops the node: {}",
-                    Describe(known), instance.node, result.error().Text());
+                    "{} fails on {}, and an error stops a node: {}",
+                    Describe(known), events_.Name(instance.node),
+                    result.error().Text());
     return {};
   }
   const bool is_first = !std::exchange(known.was_applied, true);
@@ -221,12 +225,14 @@ std::string Oracle::Apply(Instance& instance, Committed committed) {
     const Finding finding = Explain(mismatch);
     events_.Violate(
         kReplicasMatchReference, finding.key,
-        "{} returns {} on node {}, but {} on {}. {}", Describe(known),
-        Excerpt(*result), instance.node, Excerpt(known.result),
+        "{} returns {} on {}, but {} on {}. {}", Describe(known),
+        Excerpt(*result), events_.Name(instance.node), Excerpt(known.result),
         known.is_repeat ? "the first replica" : "the reference", finding.text);
   }
   instance.history->push_back({.position = ++instance.position});
   if (workload_.check != nullptr) RunCheck(instance, Describe(known));
+  if (events_.violated() && known.operation != nullptr)
+    results_.Name(*known.operation);
   return *result;
 }
 
@@ -252,8 +258,9 @@ std::string Oracle::Query(Instance& instance, const Operation& query) {
   if (workload_.query == nullptr) return {};
   const MachineCall call = {.position = instance.position, .query = &query};
   NoteCall(instance, call);
-  std::string result = instance.machine->Query(query.bytes);
+  std::string result = instance.caller->Query(query.bytes);
   const std::string expected = ExpectedResult(instance, query);
+  results_.Add(query, expected);
   const std::string text = operations_.Describe(query);
   events_.NoteCall("Node {} runs the query {} and gets {}.", instance.node,
                    text, Excerpt(result));
@@ -267,10 +274,11 @@ std::string Oracle::Query(Instance& instance, const Operation& query) {
     }
     const Finding finding = Explain(mismatch);
     events_.Violate(kReplicasMatchReference, finding.key,
-                    "the query {} returns {} on node {}, but {} on the "
+                    "the query {} returns {} on {}, but {} on the "
                     "reference after the same commands. {}",
-                    text, Excerpt(result), instance.node, Excerpt(expected),
-                    finding.text);
+                    text, Excerpt(result), events_.Name(instance.node),
+                    Excerpt(expected), finding.text);
+    results_.Name(query);
   }
   instance.history->push_back(call);
   instance.shadow_history.push_back(call);
@@ -293,6 +301,7 @@ void Oracle::Wrote(WrittenSnapshot written, std::string_view bytes) {
     written.snapshot.conf_state = *members;
   written.snapshot.data = raft::Payload(bytes);
   snapshots_.push_back(std::move(written));
+  results_.AddSnapshot(bytes.size());
 }
 
 const WrittenSnapshot* Oracle::Find(const Instance& instance,
@@ -328,17 +337,19 @@ void Oracle::Restore(Instance& instance, const raft::Snapshot& snapshot,
                             .restored = written,
                             .in_pieces = in_pieces};
   NoteCall(instance, call);
+  results_.AddRestore();
   const auto restored =
       instance.write(call, snapshot.index, [&]() -> raft::Result<std::string> {
-        const auto done = RestoreTo(*instance.machine, snapshot, in_pieces);
+        const auto done = RestoreTo(*instance.caller, snapshot, in_pieces);
         if (!done) return std::unexpected(done.error());
         return {};
       });
   if (!restored) {
     events_.Violate(kNoMachineFailure, "restore_error",
-                    "Restore on node {} rejects the snapshot that the state "
+                    "Restore on {} rejects the snapshot that the state "
                     "machine wrote at index {}: {}",
-                    instance.node, snapshot.index, restored.error().Text());
+                    events_.Name(instance.node), snapshot.index,
+                    restored.error().Text());
     return;
   }
   instance.position = written->position;
@@ -353,10 +364,10 @@ void Oracle::RunCheck(Instance& instance, std::string_view after) {
   try {
     if (events_.violated() || workload_.check(*instance.machine)) return;
   } catch (const std::exception& exception) {
-    events_.Violate(kNoMachineFailure,
-                    KeyOfException("check", exception.what()),
-                    "the check throws on node {} after {}: {}", instance.node,
-                    after, Excerpt(exception.what()));
+    events_.Violate(
+        kNoMachineFailure, KeyOfException("check", exception.what()),
+        "the check throws on {} after {}: {}", events_.Name(instance.node),
+        after, Excerpt(exception.what()));
     return;
   }
   const auto observe = [this](raft::StateMachine& machine) {
@@ -369,8 +380,8 @@ void Oracle::RunCheck(Instance& instance, std::string_view after) {
                                     .actual = "fails",
                                     .expected_is_claim = true});
   events_.Violate(kWorkloadCheck, finding.key,
-                  "the check fails on node {} after {}. {}", instance.node,
-                  after, finding.text);
+                  "the check fails on {} after {}. {}",
+                  events_.Name(instance.node), after, finding.text);
 }
 
 }  // namespace harness::node_sim

@@ -1,5 +1,6 @@
 // Oracle: judges the state machines of one run. Its reference instance applies
 // each committed command once, in order, and is never queried or restored.
+// Only its arguments are permanent.
 #pragma once
 
 #include <cstddef>
@@ -15,6 +16,8 @@
 
 #include "harness/backends/node/checks/diagnosis.h"
 #include "harness/backends/node/checks/machine_history.h"
+#include "harness/backends/node/checks/result_log.h"
+#include "harness/backends/node/checks/short_lived_arguments.h"
 #include "harness/backends/node/events.h"
 #include "harness/backends/node/operations.h"
 #include "harness/backends/node/workload.h"
@@ -27,6 +30,8 @@ namespace harness::node_sim {
 // One instance of the workload's state machine on a node.
 struct Instance {
   raft::NodeId node = raft::kNone;
+  // Makes the calls of `machine`, whose destructor may still read its memory.
+  std::shared_ptr<ShortLivedArguments> caller = nullptr;
   MachinePtr machine;
   MachineHistory* history = nullptr;  // The oracle owns it.
   size_t position = 0;
@@ -78,6 +83,7 @@ class Oracle {
   void Wrote(WrittenSnapshot written, std::string_view bytes);
 
   const CommittedLog& log() const { return log_; }
+  ResultLog& results() { return results_; }
   const LastCall& last_call() const { return last_call_; }
   const std::deque<MachineHistory>& histories() const { return histories_; }
   // The position of a state machine that has applied the log up to `index`.
@@ -111,6 +117,7 @@ class Oracle {
   std::deque<MachineHistory> histories_;
   std::deque<WrittenSnapshot> snapshots_;
   LastCall last_call_;
+  ResultLog results_;
 };
 
 }  // namespace harness::node_sim

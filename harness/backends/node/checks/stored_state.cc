@@ -40,7 +40,7 @@ constexpr Finding kHalfRestored = {
 constexpr Finding kReopenedDiffers = {
     .key = "reopened_state_differs",
     .text =
-        "Observation: the reopened state is none that the node has had. "
+        "Observation: the reopened state is none that it has had before. "
         "Look for a field that is not stored, a write that is not atomic, or a "
         "missing fsync"};
 
@@ -223,8 +223,8 @@ void StoredState::CheckOpened(const raft::Result<MachinePtr>& machine,
                               const Crash& crash) {
   if (!machine) {
     run_.events.Violate(kNoMachineFailure, "open_error",
-                        "after {}, node {} cannot open its state: {}",
-                        crash.text, node_, machine.error().Text());
+                        "after {}, {} cannot open its state: {}", crash.text,
+                        run_.events.Name(node_), machine.error().Text());
     return;
   }
   const raft::Index index = (*machine)->DurableIndex().value_or(0);
@@ -278,9 +278,10 @@ void StoredState::CheckData(raft::StateMachine& machine, raft::Index index,
 void StoredState::Report(const Crash& crash, raft::Index index,
                          std::string_view evidence, const Finding& finding) {
   run_.events.Violate(kReplicasMatchReference, finding.key,
-                      "after {}, the state of node {} is at index {}, but {}. "
+                      "after {}, the state of {} is at index {}, but {}. "
                       "{}",
-                      crash.text, node_, index, evidence, finding.text);
+                      crash.text, run_.events.Name(node_), index, evidence,
+                      finding.text);
 }
 
 // The Restore is repeated, so that its own bugs are not blamed on a crash.
