@@ -2,7 +2,7 @@
 
 namespace harness {
 
-const uint32_t kFingerprintVersion = 21;
+const uint32_t kFingerprintVersion = 22;
 const uint32_t kOldestComparableVersion = 4;
 const uint32_t kOldestComparableNodeVersion = 21;
 const uint32_t kOldestComparableSubjectVersion = 4;
