@@ -16,7 +16,8 @@ template <typename Use>
 auto WithFuzzer(const Workload& workload, const Use& use) {
   static WorkloadSizes seen;
   auto space = node_sim::MakeNodeSpace({workload});
-  WorkloadSizes& sizes = space->backend().sizes = seen;
+  space->backend().sizes = seen;
+  const WorkloadSizes& sizes = space->backend().sizes;
   ScheduleFuzzer fuzzer("simulation", std::move(space));
   const auto result = use(fuzzer);
   seen = sizes;

@@ -148,9 +148,10 @@ std::vector<Shortened> MinimizeEach(const Options& options,
     const RunSpec& run = options.spec.first;
     const std::optional<double> limit = options.spec.watchdog_seconds;
     if (options.spec.watched) {
-      watchdog.Watch("the minimization",
-                     options.subject.CommandFor("minimize",
-                                                PathOf(options.folder, fallen)),
+      std::string command =
+          options.subject.CommandFor("minimize", PathOf(options.folder, fallen));
+      if (limit) command += fmt::format(" --watchdog {}", *limit);
+      watchdog.Watch("the minimization", command,
                      limit.value_or(DefaultWatchdogSeconds(run.steps)));
     }
     const raft::Result<Shortened> shortened = MinimizeAndKeep(options, fallen);

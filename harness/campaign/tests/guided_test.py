@@ -89,19 +89,24 @@ class RunTest(Case):
         self.assertGreater(sum("+log_kept=4" in one for one in self.recipes()),
                            len(self.recipes()) / 2)
 
-    def test_a_failing_variation_prints_a_command_that_needs_no_file(self):
+    def test_a_failing_variation_can_be_repeated_without_a_file(self):
         subject = "--subject", f"{ROOT}/ci/subject tinyraft", "--level", "black-box"
-        for words in (("--set", "reuse_ids=on", "--runs", "600"),
-                      (*subject, "--vary", "episodes:1", "--until-violation")):
+        for same, words in ((("--set", "reuse_ids=on"), ("--runs", "600")),
+                            (subject, ("--vary", "episodes:1", "--until-violation"))):
             self.guide.unlink(missing_ok=True)
-            done = self.run_("--guide", self.guide, *words, code=1)
+            done = self.run_("--guide", self.guide, *same, *words, code=1)
             row = next(row for row in json.loads(done.stdout)["violations"]
                        if "vary" in row)
             trace = (self.folder / row["trace"]).read_text()
             (self.folder / row["trace"]).unlink()
-            command = shlex.split(re.search("run it again: (.*)", done.stderr)[1])
+            # A command of over 200 characters is not printed.
+            printed = re.search(f"run it again: (.* --seed {row['seed']} .*)", done.stderr)
+            self.assertTrue(printed or len(row["vary"]) > 100, done.stderr)
+            command = shlex.split(printed[1])[2:] if printed else (
+                *same, "--seed", str(row["seed"]), "--runs", "1", "--guided",
+                "--vary", row["vary"])
             self.assertNotIn("--guide", command)
-            self.run_(*command[2:], code=1)
+            self.run_(*command, code=1)
             self.assertEqual((self.folder / row["trace"]).read_text(), trace)
 
     def test_bad_input_is_refused_and_kept(self):

@@ -290,7 +290,7 @@ TEST(Scenario, AStepWaitsForATransferOfAnyLength) {
 }
 
 TEST(Scenario, AFuzzWithAnIneffectiveSettingIsInconclusive) {
-  TestCluster cluster({.set = {"drive=sync", "threads=1"}});
+  const TestCluster cluster({.set = {"drive=sync", "threads=1"}});
   EXPECT_TRUE(cluster.Fuzz({.runs = 1}).error.contains("cannot take effect"));
 }
 
