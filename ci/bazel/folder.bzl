@@ -30,6 +30,7 @@ def cc_folder(
         name,
         deps = [],
         generated = [],
+        private_hdrs = [],
         command_deps = [],
         test_deps = [],
         tests = {},
@@ -46,6 +47,7 @@ def cc_folder(
       name: of the library.
       deps: of the library. The commands and the tests get them, too.
       generated: labels of generated sources of the library.
+      private_hdrs: headers that only the library includes. They are not installed.
       command_deps: what only the commands need.
       test_deps: what only the tests need, besides GoogleTest.
       tests: attributes of tests, by name. The default size is small.
@@ -59,10 +61,10 @@ def cc_folder(
     command_hdrs = native.glob(["**/*_command.h", "commands.h"], exclude = taken, allow_empty = True)
     cc_library(
         name = name,
-        srcs = native.glob(["**/*.cc"], exclude = taken + commands) + generated,
+        srcs = native.glob(["**/*.cc"], exclude = taken + commands) + private_hdrs + generated,
         hdrs = native.glob(
             ["**/*.h", "**/*.inc"],
-            exclude = taken + command_hdrs,
+            exclude = taken + command_hdrs + private_hdrs,
             allow_empty = True,
         ),
         precompiled = precompiled,

@@ -167,7 +167,7 @@ TEST_F(DamagedStorage, TheStoredVotersDecideARepair) {
        {raft::StoredVoters{2, {1}}, {2, {1, 2, 3}, {1, 2}}}) {
     record_.voters = voters;
     LoseTail();
-    ExpectRefusal("If the others do have a leader, replace the member");
+    ExpectRefusal("If the other members have a leader, replace the member");
   }
   record_.registry.directories.erase(3);
   record_.voters = {2, {2}};  // A learner.

@@ -459,9 +459,11 @@
 {"disk_log-5", "saving the snapshot at index {} would block the loop thread"},
 {"disk_log-6", "compaction at index {} outside the loop thread"},
 
-// raft/cluster/node/identity/recovery.cc
-{"recovery-1", "a forced cluster has 1 member, not {}"},
+// raft/cluster/node/identity/backup.cc
 {"recovery-2", "cannot restore {} without members"},
+
+// raft/cluster/node/identity/force.cc
+{"recovery-1", "a forced cluster has 1 member, not {}"},
 
 // raft/cluster/node/identity/refused_changes.cc
 {"refused_changes-1", "cannot record the refusal at index {} without a state on disk"},

@@ -89,7 +89,10 @@ Result<std::optional<std::string>> OpenIdentityFile(
       ErrorCode::kBadState,
       fmt::format(
           "{} shows that this member had a log, but {} is missing or empty: "
-          "mount or restore it, or replace the member by one with a new id",
+          "mount or restore it, or replace the member by one with a new id. If "
+          "no "
+          "quorum remains, force another member, or a copy from 'raftproof wal "
+          "cut', or restore a backup",
           path, options.log_directory));
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -20,6 +21,13 @@ namespace {
 
 std::unexpected<Error> NoRepair(std::string why) {
   return Fail(ErrorCode::kBadState, std::move(why));
+}
+
+std::unexpected<Error> ReplaceOrForce(std::string_view why) {
+  return NoRepair(fmt::format(
+      "{}. If the other members have a leader, replace the member; otherwise "
+      "force a new cluster",
+      why));
 }
 
 // A directory of release 0.6.0 stores no voters, so the published members stand
@@ -58,7 +66,12 @@ Result<void> CheckLogDirectory(durable::FileSystem& files,
     files.Close(*file);
     if (!unused) return unused;
   }
-  if (!had_log) return NoRepair("the log's volume may not be mounted");
+  if (!had_log) {
+    return NoRepair(
+        "the log's volume may not be mounted. Mount it, or replace the member. "
+        "If no quorum remains, force another member, or a copy from 'raftproof "
+        "wal cut', or restore a backup");
+  }
   return {};
 }
 
@@ -69,32 +82,31 @@ Result<void> CheckRepairable(durable::FileSystem& files,
   const auto own = record.registry.directories.find(id);
   if (record.term_bound == 0 || own == record.registry.directories.end() ||
       own->second.id != record.directory) {
-    return NoRepair(
+    return ReplaceOrForce(
         "its identity file has no term bound or no published id of this "
-        "member, so replace the member");
+        "member");
   }
   if (record.term_bound == kUnlimited)
-    return NoRepair(
-        "its term bound leaves no later term, so replace the member");
+    return ReplaceOrForce("its term bound leaves no later term");
   if (auto usable = CheckLogDirectory(files, disk.log_directory); !usable)
     return usable;
   const Result<wal::LogRuns> log = wal::ForEachRun(
       files, disk.log_directory, {.entry_bytes = 0}, [](const wal::LogRun&) {});
   if (!log) return std::unexpected(log.error());
   if (log->has_foreign_segment)
-    return NoRepair("a segment belongs to another log");
+    return ReplaceOrForce("a segment belongs to another log");
   const std::string owner = log->metadata.value_or("");
-  if (!owner.empty() && owner != disk.metadata.value_or(owner))
-    return NoRepair("the log is that of another member");
-  if (log->term > record.term_bound) {
+  if (!owner.empty() && owner != disk.metadata.value_or(owner)) {
     return NoRepair(
-        "its identity file is older than its log, so replace the member");
+        "the log is that of another member, so check the ids and the "
+        "directories");
   }
+  if (log->term > record.term_bound)
+    return ReplaceOrForce("its identity file is older than its log");
   if (OthersAreQuorum(record, id)) return {};
-  return NoRepair(
+  return ReplaceOrForce(
       "the other voters that it knows of are no quorum, so no leader could "
-      "refill it. If the others do have a leader, replace the member; "
-      "otherwise force a new cluster");
+      "refill it");
 }
 
 // Directories from before a refill or a force stay, and the new one gets a
@@ -106,7 +118,7 @@ Result<void> BeginRepair(durable::FileSystem& files,
   if (!floors) return std::unexpected(floors.error());
   const Term highest = floors->empty() ? 0 : floors->front();
   if (highest >= kUnlimited - 1)
-    return NoRepair(SetAsideName(highest) + " leaves no later term");
+    return ReplaceOrForce(SetAsideName(highest) + " leaves no later term");
   if (record.term_floor <= record.refilled)
     record.refilled = std::max(record.refilled, highest);
   record.term_floor = std::max(record.term_bound, highest + 1);
