@@ -5,6 +5,7 @@ ci/upgrade builds both versions of kv_server and then runs this module:
     python3 -m harness.compat.upgrade FOLDER NEW_SERVER RELEASE=SERVER...
 """
 
+import functools
 import json
 import pathlib
 import re
@@ -12,7 +13,7 @@ import shutil
 import sys
 from collections.abc import Callable, Iterator
 
-from harness.compat import data_directories, namespace, releases, spellings
+from harness.compat import data_directories, namespace, releases, spellings, start_memory
 from harness.compat.cluster import (
     INITIAL_MEMBERS,
     RAFTEXAMPLE,
@@ -279,26 +280,32 @@ def operations(upgrade: Upgrade) -> Iterator[str]:
     yield "old members follow an address update"
 
 
-def run(scenario: Callable[[Upgrade], Iterator[str]], flags: tuple[str, ...],
-        release: str, old: pathlib.Path, new: pathlib.Path,
+def under_load(scenario: Callable[[Upgrade], Iterator[str]], flags: tuple[str, ...],
+               release: str, old: pathlib.Path, new: pathlib.Path,
+               folder: pathlib.Path) -> Iterator[str]:
+    """Takes the steps of `scenario`, and checks the cluster after each."""
+    with (Cluster(old, folder, (*FLAGS, *flags)) as cluster,
+          Writers(cluster) as writers):
+        for member in INITIAL_MEMBERS:
+            cluster.launch(member)
+        upgrade = Upgrade(cluster, writers, old, new,
+                          releases.has_ids(release) and flags != RAFTEXAMPLE,
+                          releases.has_term_bounds(release))
+        upgrade.await_status(1, "snapshot", 0)
+        for step in scenario(upgrade):
+            upgrade.check()
+            yield f"{step} ({len(writers.acknowledged)} acknowledged writes verified)"
+
+
+def run(name: str, steps: Callable[[pathlib.Path], Iterator[str]],
         folder: pathlib.Path) -> tuple[int, int]:
     """Returns the passed and failed steps. A failure keeps the files."""
-    name, passed = f"{release}/{scenario.__name__}", 0
+    passed = 0
     shutil.rmtree(folder / name, ignore_errors=True)
     try:
-        with (Cluster(old, folder / name, (*FLAGS, *flags)) as cluster,
-              Writers(cluster) as writers):
-            for member in INITIAL_MEMBERS:
-                cluster.launch(member)
-            upgrade = Upgrade(cluster, writers, old, new,
-                              releases.has_ids(release) and flags != RAFTEXAMPLE,
-                              releases.has_term_bounds(release))
-            upgrade.await_status(1, "snapshot", 0)
-            for step in scenario(upgrade):
-                upgrade.check()
-                passed += 1
-                print(f"{name}: {step} ({len(writers.acknowledged)} "
-                      "acknowledged writes verified)", flush=True)
+        for step in steps(folder / name):
+            passed += 1
+            print(f"{name}: {step}", flush=True)
     except (AssertionError, OSError) as error:
         print(f"failed: {name}, step {passed + 1}: {error}\n"
               f"logs and data: {folder / name}", flush=True)
@@ -309,12 +316,17 @@ def run(scenario: Callable[[Upgrade], Iterator[str]], flags: tuple[str, ...],
 
 def main() -> None:
     folder, new = map(pathlib.Path, sys.argv[1:3])
-    servers = dict(word.split("=", 1) for word in sys.argv[3:])
+    servers = {release: pathlib.Path(path) for release, path in
+               (word.split("=", 1) for word in sys.argv[3:])}
     namespace.enter()
-    results = [run(scenario, flags, release, pathlib.Path(old), new, folder)
+    results = [run(f"{release}/{scenario.__name__}",
+                   functools.partial(under_load, scenario, flags, release, old, new), folder)
                for release, old in servers.items()
                for scenario, flags in ((native, ()), (operations, ()),
                                        (raftexample, RAFTEXAMPLE))]
+    newest = max(servers, key=list(releases.COMMITS).index)
+    results.append(run(f"{newest}/memory",
+                       functools.partial(start_memory.steps, servers[newest], new), folder))
     passed, failed = (sum(counts) for counts in zip(*results))
     print(f"{passed} passed, {failed} failed")
     sys.exit(1 if failed else 0)

@@ -9,6 +9,9 @@ snapshots, catch up from each other's snapshots, lead and crash. After each step
 every member must have every acknowledged write. The clusters run in a private
 network namespace. A failure keeps logs and data in out/upgrade/.
 
+With a store of 120 MB from the newest of the releases, an upgrade, a new URL, a
+force and a restore may need 1.25 times the memory of an ordinary start.
+
 The last line is `N passed, N failed`. The exit code is 1 if a step failed, and
 2 if a version of kv_server is not available.
 """

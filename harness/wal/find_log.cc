@@ -130,8 +130,12 @@ raft::Result<NodeFiles> FindLog(FileSystem& files, std::string_view directory,
   }
   const auto log = LogAmong(files, directory, *names);
   if (!log) return std::unexpected(log.error());
-  if (log->empty()) return found;
-  found.log = Join(directory, *log);
+  // A member that has lost its log directory still has its identity.
+  if (log->empty() &&
+      (std::ranges::count(*names, "log") != 0 ||
+       files.Kind(Join(Join(directory, "snap"), raft::durable::kIdentityFile)) != PathKind::kFile))
+    return found;
+  found.log = Join(directory, log->empty() ? "log" : *log);
   const bool has_snapshots = std::ranges::find(*names, "snap") != names->end();
   if (found.snapshots.empty() && has_snapshots) {
     found.snapshots = Join(directory, "snap");

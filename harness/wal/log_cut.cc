@@ -81,7 +81,7 @@ Result<void> CopySnapshots(FileSystem& files, const std::string& from,
 // The copy keeps the ids of its cluster, so that another cluster refuses it. It
 // has none if the source's are missing or damaged.
 Result<void> CopyClusterIds(FileSystem& files, const std::string& from,
-                            const std::string& to) {
+                            const std::string& to, bool& copied) {
   if (from.empty()) return {};
   const std::string path = Join(from, raft::durable::kIdentityFile);
   const auto kind = files.Kind(path);
@@ -92,6 +92,7 @@ Result<void> CopyClusterIds(FileSystem& files, const std::string& from,
   const Result<raft::IdentityRecord> record =
       raft::DecodeIdentityRecord(*bytes);
   if (!record) return {};
+  copied = true;
   return raft::durable::ReplaceFile(
       files, Join(to, raft::durable::kIdentityFile),
       raft::EncodeIdentityRecord(raft::IdentityOfCopy(*record)));
@@ -232,7 +233,7 @@ Result<LogCut> CutLog(FileSystem& files, const CutRequest& given) {
       },
       [&] {
         return CopyClusterIds(files, request.snapshots,
-                              Join(unfinished, "snap"));
+                              Join(unfinished, "snap"), cut->has_ids);
       },
       [&] {
         return WriteLog(files, Join(unfinished, "wal"), request, *cut,

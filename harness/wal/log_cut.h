@@ -31,6 +31,7 @@ struct LogCut {
   raft::Index committed = 0;
   std::string source;  // A log that a repair has set aside, if it is that one.
   std::vector<std::string> left_out;  // As in raft::Recoverable.
+  bool has_ids = false;  // Those of the cluster were copied.
 };
 
 // Copies what raft::FindRecoverable finds up to `after`; changes nothing where

@@ -139,6 +139,17 @@ raft::Result<void> JudgeAsMember(FileSystem& files,
   return {};
 }
 
+raft::Result<std::array<uint64_t, 4>> ClusterIdsOf(
+    FileSystem& files, const std::string& snapshots,
+    const raft::Recoverable& kept) {
+  const auto record = raft::ReadIdentityRecord(files, snapshots);
+  if (!record) return std::unexpected(record.error());
+  const auto etcd = DecodeEtcdMetadata(kept.log.metadata.value_or(""));
+  return std::array<uint64_t, 4>{record->cluster.value_or(0), record->founders,
+                                 record->registry.history,
+                                 etcd ? etcd->cluster : 0};
+}
+
 // The segment that `tail` names, if none at all is left.
 std::optional<raft::wal::SegmentName> LostWithAll(FileSystem& files,
                                                   const std::string& log) {
@@ -163,13 +174,17 @@ raft::Result<LogReport> ReportOn(FileSystem& files, std::string_view directory,
     auto kept = raft::FindRecoverable(
         files, {.log_directory = log, .snapshot_directory = places->snapshots});
     if (!kept) return std::unexpected(kept.error());
+    const auto ids = ClusterIdsOf(files, places->snapshots, *kept);
+    if (!ids) return std::unexpected(ids.error());
+    report.cluster_ids = *ids;
     report.recoverable = *std::move(kept);
   }
   const auto oldest = OldestSnapshot(files, log, places->snapshots);
   if (!oldest) {
     const auto lost = LostWithAll(files, log);
-    if (!lost && (LastRecoverable(report).index == 0 ||
-                  oldest.error().code != raft::ErrorCode::kBadBytes))
+    const bool has_no_log = oldest.error().code == raft::ErrorCode::kBadBytes ||
+        files.Kind(log) == raft::durable::PathKind::kNothing;
+    if (!lost && (LastRecoverable(report).index == 0 || !has_no_log))
       return std::unexpected(oldest.error());
     report.verdict = LogVerdict::kDamaged;
     report.file = lost ? FileName(*lost) : std::string(raft::wal::kTailFile);
@@ -218,6 +233,20 @@ const LogReport& MostUpToDate(const std::vector<LogReport>& reports) {
     return std::tuple(last.term, last.index,
                       report.verdict != LogVerdict::kDamaged);
   });
+}
+
+std::optional<std::pair<std::string, std::string>> OfDifferentClusters(
+    const std::vector<LogReport>& reports) {
+  const auto fit = [](uint64_t one, uint64_t other) {
+    return one == 0 || other == 0 || one == other;
+  };
+  for (const LogReport& one : reports) {
+    for (const LogReport& other : reports) {
+      if (!std::ranges::equal(one.cluster_ids, other.cluster_ids, fit))
+        return std::pair(one.directory, other.directory);
+    }
+  }
+  return std::nullopt;
 }
 
 std::string RecoveryOf(const LogReport& report) {

@@ -2,10 +2,12 @@
 // whether they are all there. (show_log.h has the records.)
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "raft/base/error.h"
@@ -52,6 +54,9 @@ struct LogReport {
   bool obsolete = false;  // The node starts without the damaged segment.
   // What a force would keep. Absent if the snapshot directory is not known.
   std::optional<raft::Recoverable> recoverable;
+  // The ids of its cluster, initial members and history, and etcd's cluster id.
+  // 0: not known.
+  std::array<uint64_t, 4> cluster_ids = {};
 };
 
 // Reads the log in `directory`, or of the node whose directory it is (FindLog),
@@ -74,6 +79,10 @@ raft::EntryId LastRecoverable(const LogReport& report);
 // The log from which a forced cluster loses least (Raft paper §5.4.1). Of equal
 // ones it prefers the first that is not damaged. REQUIRES: there is a report.
 const LogReport& MostUpToDate(const std::vector<LogReport>& reports);
+
+// The directories of two logs whose known ids differ, if there are any.
+std::optional<std::pair<std::string, std::string>> OfDifferentClusters(
+    const std::vector<LogReport>& reports);
 
 // Lines on what a force would keep and leave out. Empty if it would keep just
 // what Conclusion shows.

@@ -11,7 +11,9 @@ import json
 import os
 import pathlib
 import re
+import select
 import shutil
+import socket
 import subprocess
 import sys
 import tempfile
@@ -29,7 +31,8 @@ OLD_ID = ("--cluster-id", "0x1000")
 OTHER_SECTIONS = {"Membership", "Large stores", "Monitoring", "Metrics",
                   "Interruptions", "What is recoverable", "Damaged logs",
                   "Recovering from damage", "Cluster identity", "A sick member",
-                  "Full disks", "Temporary files and empty directories"}
+                  "Full disks", "Temporary files and empty directories",
+                  "Unreadable blocks", "Space for a recovery"}
 FOLLOWED = set()
 
 
@@ -232,6 +235,39 @@ class ProceduresTest(unittest.TestCase):
         copy.start(1, FORCE)
         self.assertEqual(copy.retry("GET", "/key0")[2], b"/key0")
         self.assert_cluster(1, 2, 3)
+
+    def test_a_copy_with_the_same_url_does_not_run_beside_its_original(self):
+        cluster = self.start_with_ids()
+        folder = self.folder / "copy"
+        shutil.copytree(self.folder / "kv-1", folder / "kv-1")
+        copy = self.enterContext(Cluster(KV_SERVER, folder, 0, QUICK))
+        elsewhere = copy.add_ports(1)
+        copy.peers = cluster.peers
+        copy.start(1, "--listen-peers", elsewhere)
+        self.assertEqual(copy.processes[1].wait(60), 2)
+        self.assertIn(f"member 1 at {cluster.peers[1]}", copy.log(1).read_text())
+        cluster.kill(1)
+        cluster.start(1, "--listen-peers", cluster.peers[1].replace("127.0.0.1", "localhost"))
+        self.assert_cluster(1, 2, 3)
+
+    def test_earlier_addresses_are_few_and_are_queried_at_once(self):
+        cluster = self.start(1)
+        cluster.kill(1)
+        silent = [self.enterContext(socket.create_server(("127.0.0.1", 0))) for _ in range(50)]
+        urls = [f"http://127.0.0.1:{one.getsockname()[1]}" for one in silent]
+        addresses = self.folder / "kv-1/addresses"
+        addresses.write_text("".join(url + "\n" for url in urls))
+        logged, current = cluster.peers[1], cluster.add_ports(1)
+        cluster.start(1)
+        # A client closes its connection when it stops waiting.
+        for one in silent[:7]:
+            one.settimeout(60)
+        queries = [self.enterContext(one.accept()[0]) for one in silent[:7]]
+        states = [one.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 1)[0] for one in queries]
+        self.assert_all_keys()
+        self.assertEqual(len(set(states)), 1, states)
+        self.assertEqual(addresses.read_text().split(), [current, logged, *urls[:7]])
+        self.assertEqual(select.select(silent[7:], [], [], 0)[0], [])
 
     def test_verify_reports_a_damaged_identity(self):
         self.start(1).kill(1)

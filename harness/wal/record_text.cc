@@ -51,13 +51,9 @@ std::optional<uint64_t> TakeIdField(std::string_view& data, char tag) {
 
 // Whose log it is: as text where it is one, else as hexadecimal digits.
 std::string TextOfMetadata(std::string_view data) {
-  // etcd's metadata is an etcdserverpb.Metadata.
-  std::string_view rest = data;
-  const auto node = TakeIdField(rest, '\x08');
-  const auto cluster = TakeIdField(rest, '\x10');
-  if (node && cluster && rest.empty()) {
-    return fmt::format("{} bytes: node {:x}, cluster {:x}", data.size(), *node,
-                       *cluster);
+  if (const auto etcd = DecodeEtcdMetadata(data)) {
+    return fmt::format("{} bytes: node {:x}, cluster {:x}", data.size(),
+                       etcd->node, etcd->cluster);
   }
   constexpr size_t kShown = 40;
   const std::string_view shown = data.substr(0, kShown);
@@ -73,6 +69,13 @@ std::string TextOfMetadata(std::string_view data) {
 }
 
 }  // namespace
+
+std::optional<EtcdMetadata> DecodeEtcdMetadata(std::string_view data) {
+  const auto node = TakeIdField(data, '\x08');
+  const auto cluster = TakeIdField(data, '\x10');
+  if (!node || !cluster || !data.empty()) return std::nullopt;
+  return EtcdMetadata{.node = *node, .cluster = *cluster};
+}
 
 const char* NameOf(RecordType type) {
   switch (type) {

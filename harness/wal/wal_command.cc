@@ -17,11 +17,11 @@
 #include "harness/wal/find_log.h"
 #include "harness/wal/log_cut.h"
 #include "harness/wal/log_report.h"
+#include "harness/wal/readable_parts.h"
 #include "harness/wal/segment_report.h"
 #include "harness/wal/show_log.h"
 #include "raft/base/error.h"
 #include "raft/durable/file_system/paths.h"
-#include "raft/durable/file_system/posix_file_system.h"
 
 namespace harness {
 namespace {
@@ -73,6 +73,12 @@ std::string BestOf(const std::vector<LogReport>& reports) {
   std::string text =
       fmt::format("The most up-to-date log is {}, up to entry {} of term {}.\n",
                   best.directory, last.index, last.term);
+  if (const auto clusters = OfDifferentClusters(reports)) {
+    text += fmt::format(
+        "Warning: {} and {} belong to different clusters, so their logs cannot "
+        "be compared. Verify only the directories of one cluster.\n",
+        clusters->first, clusters->second);
+  }
   for (const LogReport& report : reports) {
     if (&report == &best || report.verdict != LogVerdict::kDamaged) continue;
     text += fmt::format("Warning: the damage in {} may hide newer entries.\n",
@@ -122,7 +128,7 @@ int Run(const Options& options, bool verify) {
   if (options.paths.empty()) {
     return Refuse("missing log directory; see --help");
   }
-  raft::durable::PosixFileSystem files;
+  ReadableParts files;
   int worst = 0;
   const std::vector<std::string> nodes = FindAll(files, options.paths, worst);
   if (nodes.size() > 1 && !options.snapshots.empty()) {
@@ -150,9 +156,13 @@ int Run(const Options& options, bool verify) {
     }
     if (!shown) worst = Refuse(shown.error().Text());
     if (report->verdict == LogVerdict::kDamaged) worst = std::max(worst, 1);
+    if (files.Kind(report->directory) == raft::durable::PathKind::kNothing)
+      worst = Refuse(report->directory + " is missing");
     if (report->only_file.empty()) logs.push_back(*report);
   }
   if (verify && !options.json && logs.size() > 1) Print(BestOf(logs));
+  std::fflush(stdout);
+  for (const std::string& range : files.TakeUnreadable()) worst = Refuse(range);
   return worst;
 }
 
@@ -160,7 +170,7 @@ int Cut(CutRequest request) {
   // Of a log that clients write to: nobody may guess it.
   std::random_device entropy;
   request.number = uint64_t{entropy()} << 32 | entropy();
-  raft::durable::PosixFileSystem files;
+  ReadableParts files;
   const auto nodes = FindNodes(files, request.directory);
   if (!nodes) return Refuse(nodes.error().Text());
   const bool is_named =
@@ -168,13 +178,25 @@ int Cut(CutRequest request) {
   if (nodes->size() > 1 && !is_named) return RefuseSeveral("cut", *nodes);
   request.directory = nodes->front();
   const auto cut = CutLog(files, request);
-  if (!cut) return Refuse(cut.error().Text());
+  const std::vector<std::string> unreadable = files.TakeUnreadable();
+  if (!cut) {
+    for (const std::string& range : unreadable) Refuse(range);
+    return Refuse(cut.error().Text());
+  }
   fmt::print("Wrote {}: entries {}..{}, commit {}, term {}, snapshots: {}\n",
              request.to, cut->first, request.after, cut->state.commit,
              cut->state.term, cut->snapshots.size());
   if (!cut->source.empty()) fmt::print("They come from {}.\n", cut->source);
   for (const std::string& part : cut->left_out) {
     fmt::print("Left out: {}.\n", part);
+  }
+  for (const std::string& range : unreadable)
+    fmt::print("Warning: {}. The copy has nothing from them.\n", range);
+  if (!cut->has_ids) {
+    fmt::print(
+        "Warning: the copy has no cluster ids, because the identity file is "
+        "missing, empty or damaged. A restored or forced cluster refuses such a "
+        "learner: copy another member instead.\n");
   }
   if (cut->committed > request.after) {
     const raft::Index count = cut->committed - request.after;

@@ -123,6 +123,22 @@ raft::durable::DiskOptions DiskOptionsOf(const Flags& flags, bool compatible) {
   return options;
 }
 
+std::string SetAsideText(const std::string& directory) {
+  namespace fs = std::filesystem;
+  constexpr double kMebibyte = 1 << 20;
+  uint64_t bytes = 0;
+  std::error_code error;
+  for (fs::recursive_directory_iterator file(directory, error), end;
+       !error && file != end; file.increment(error)) {
+    std::error_code no_file;
+    const uint64_t size = file->file_size(no_file);
+    if (!no_file) bytes += size;
+  }
+  return fmt::format("old files of {}{:.1f} MiB are in {}",
+                     error ? "at least " : "",
+                     static_cast<double>(bytes) / kMebibyte, directory);
+}
+
 raft::Result<std::unique_ptr<raft::LogStore>> OpenLog(
     const Flags& flags, std::span<const raft::Peer> founders,
     Counters& counters, raft::Logger& logger) {
@@ -137,26 +153,23 @@ raft::Result<std::unique_ptr<raft::LogStore>> OpenLog(
   if (flags.repair) {
     const auto repair = raft::RepairMember(*(*files)(), options, flags.id,
                                            raft::ThreadExecutor().Random());
-    if (!repair)
-      return raft::Fail(repair.error().code,
-                        fmt::format("--repair: {}", repair.error().Text()));
-    if (repair->set_aside.empty()) {
+    if (!repair) {
+      // Opening the log explains a missing directory.
+      if ((*files)()->Kind(options.log_directory) != raft::durable::PathKind::kNothing) {
+        return raft::Fail(repair.error().code,
+                          fmt::format("--repair: {}", repair.error().Text()));
+      }
+    } else if (repair->set_aside.empty()) {
       Log(&logger, raft::LogLevel::kWarn,
           "--repair has found no damage; remove the flag");
     } else {
       Log(&logger, raft::LogLevel::kWarn,
-          "{}. The old files are in {}. Keep them until 'kv check' passes, and "
+          "{}. The {}. Keep them until 'kv check' passes, and "
           "remove --repair",
-          repair->damage, repair->set_aside);
+          repair->damage, SetAsideText(repair->set_aside));
     }
   }
   auto log = raft::DiskLog::Open(options, *files, founders);
-  if (!log && log.error().code == raft::ErrorCode::kBadBytes &&
-      !flags.compatible) {
-    log.error().detail +=
-        ". Keep the files. If they are this member's, one start with --repair "
-        "refills it from the others";
-  }
   if (!log) return std::unexpected(std::move(log.error()));
   for (const std::string& warning : (*log)->warnings()) {
     Log(&logger, raft::LogLevel::kWarn, "{}", warning);

@@ -29,4 +29,7 @@ raft::Result<std::unique_ptr<raft::LogStore>> OpenLog(
     const Flags& flags, std::span<const raft::Peer> founders,
     Counters& counters, raft::Logger& logger);
 
+// `old files of 1.5 MiB are in DIRECTORY`, after a repair or a force.
+std::string SetAsideText(const std::string& directory);
+
 }  // namespace kv

@@ -3,9 +3,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <chrono>
+#include <cstddef>
 #include <future>
 #include <optional>
+#include <span>
 #include <sstream>
 #include <utility>
 
@@ -18,13 +21,14 @@
 #include "raft/durable/file_system/paths.h"
 #include "raft/durable/file_system/posix_file_system.h"
 #include "raft/example/kv_server/server/disk.h"
-#include "raft/example/kv_server/store/entity_tag.h"
+#include "raft/example/kv_server/server/listeners.h"
 #include "raft/example/kv_server/store/machine.h"
 
 namespace kv {
 namespace {
 
 constexpr std::chrono::milliseconds kAskEarlierAddressFor{2000};
+constexpr size_t kEarlierAddressesMax = 8;
 
 std::string AddressesPath(const Flags& flags) {
   return raft::durable::Join(
@@ -62,7 +66,7 @@ std::string LoggedAddress(const Flags& flags) {
   const auto found =
       raft::FindRecoverable(files, DiskOptionsOf(flags, /*compatible=*/false));
   OwnAddress roster(flags.id);
-  Machine machine({.addresses = flags.cluster, .digest = Sha256Of}, roster);
+  Machine machine({.addresses = flags.cluster, .members_only = true}, roster);
   if (found) {
     (void)raft::ReplayRecoverable(files, *found, /*is_intact=*/true, flags.id,
                                   machine);
@@ -72,33 +76,49 @@ std::string LoggedAddress(const Flags& flags) {
 
 // A member refuses the stream of a node without a cluster id before it notes
 // anything, and sends its own ids with the refusal.
-std::optional<uint64_t> DirectoryIdAt(
-    const raft::http::Address& address, raft::http::Loop& loop,
-    const std::shared_ptr<raft::http::Tls>& tls) {
-  using raft::http::Client;
-  std::promise<raft::Result<raft::http::Response>> promise;
-  auto future = promise.get_future();
-  std::unique_ptr<Client> client;
-  loop.RunAndWait([&] {
-    raft::http::Request request;
-    request.target = fmt::format("{}message/0", raft::http::kStreamPath);
-    client = std::make_unique<Client>(loop, address,
-                                      raft::http::ClientOptions{.tls = tls});
-    client->Call(
-        std::move(request), {}, kAskEarlierAddressFor,
-        [&](auto response) { promise.set_value(std::move(response)); });
-  });
-  const auto waited = future.wait_for(kAskEarlierAddressFor);
-  loop.RunAndWait([&] { client.reset(); });
-  if (waited != std::future_status::ready) return std::nullopt;
-  const auto response = future.get();
-  if (!response) return std::nullopt;
+std::optional<uint64_t> DirectoryIdIn(const raft::http::Response& refusal) {
   raft::http::PeerOptions any;
   any.own.cluster =
-      raft::http::IdFrom(response->headers.Get("X-Etcd-Cluster-ID"))
-          .value_or(0);
-  const auto ids = raft::http::CheckResponder(any, raft::kNone, *response);
+      raft::http::IdFrom(refusal.headers.Get("X-Etcd-Cluster-ID")).value_or(0);
+  const auto ids = raft::http::CheckResponder(any, raft::kNone, refusal);
   return ids ? std::optional(ids->directory) : std::nullopt;
+}
+
+// Queries all `urls` at once. Returns one that has `directory`, or "".
+std::string FindDirectory(uint64_t directory, std::span<const std::string> urls,
+                          raft::http::Loop& loop,
+                          const std::shared_ptr<raft::http::Tls>& tls) {
+  using raft::http::Client;
+  std::promise<void> responded;
+  const std::future<void> all = responded.get_future();
+  // These belong to the loop until the clients are gone.
+  std::vector<std::unique_ptr<Client>> clients;
+  std::string found;
+  size_t pending = urls.size() + 1;
+  const auto finish = [&] {
+    if (--pending == 0) responded.set_value();
+  };
+  const auto query = [&](const std::string& url) {
+    const auto address = raft::http::ParseAddress(url);
+    if (!address) return finish();
+    raft::http::Request request;
+    request.target = fmt::format("{}message/0", raft::http::kStreamPath);
+    clients.push_back(std::make_unique<Client>(
+        loop, *address, raft::http::ClientOptions{.tls = tls}));
+    clients.back()->Call(
+        std::move(request), {}, kAskEarlierAddressFor,
+        [&found, &finish, directory, url](auto response) {
+          if (response && DirectoryIdIn(*response) == directory) found = url;
+          finish();
+        });
+  };
+  loop.RunAndWait([&] {
+    std::ranges::for_each(urls, query);
+    finish();
+  });
+  all.wait_for(kAskEarlierAddressFor);
+  loop.RunAndWait([&] { clients.clear(); });
+  return found;
 }
 
 }  // namespace
@@ -110,31 +130,37 @@ EarlierAddresses::EarlierAddresses(const Flags& flags)
   raft::durable::PosixFileSystem files;
   std::istringstream lines(
       raft::durable::ReadFile(files, AddressesPath(flags)).value_or(""));
-  for (std::string line; std::getline(lines, line);) stored_.insert(line);
+  for (std::string line; std::getline(lines, line);) stored_.push_back(line);
 }
 
 raft::Result<void> EarlierAddresses::CheckNoOriginalRuns(
     raft::http::Loop& loop, const std::shared_ptr<raft::http::Tls>& tls) {
-  if (stored_ == addresses_ || directory_ == 0 ||
-      directory_ != DirectoryIdOf(flags_))
-    return {};
-  const std::string& current = flags_.cluster.at(flags_.id);
-  const std::string logged = LoggedAddress(flags_);
-  std::set<std::string> earlier = stored_;
-  if (!logged.empty()) earlier.insert(logged);
-  earlier.erase(current);
-  for (const std::string& url : earlier) {
-    const auto address = raft::http::ParseAddress(url);
-    if (!address || DirectoryIdAt(*address, loop, tls) != directory_) continue;
+  if (directory_ == 0 || directory_ != DirectoryIdOf(flags_)) return {};
+  const std::string current = addresses_.front();
+  const std::string logged =
+      stored_ == addresses_ ? current : LoggedAddress(flags_);
+  std::vector<std::string> urls = {current};
+  const auto add = [&](const std::string& url) {
+    if (!url.empty() && urls.size() <= kEarlierAddressesMax &&
+        std::ranges::count(urls, url) == 0)
+      urls.push_back(url);
+  };
+  add(logged);
+  std::ranges::for_each(stored_, add);
+  // This process has just listened at its own address.
+  const bool is_free = flags_.own == OwnPeerAddress(flags_);
+  const std::string original = FindDirectory(
+      directory_, std::span(urls).subspan(is_free ? 1 : 0), loop, tls);
+  if (!original.empty()) {
     return raft::Fail(
         raft::ErrorCode::kBadState,
         fmt::format("another process runs member {} at {}, on this data "
                     "directory or on its original. A copy would harm that "
                     "cluster: to clone it, use 'kv backup' and --restore. To "
                     "move the member, stop that process first",
-                    flags_.id, url));
+                    flags_.id, original));
   }
-  if (logged != current) addresses_.merge(earlier);
+  if (logged != current) addresses_ = std::move(urls);
   return {};
 }
 

@@ -6,8 +6,8 @@
 
 #include <cstdint>
 #include <memory>
-#include <set>
 #include <string>
+#include <vector>
 
 #include "raft/base/error.h"
 #include "raft/base/logger.h"
@@ -17,14 +17,15 @@
 
 namespace kv {
 
-// The file `addresses` lists the member's peer URL, and its earlier ones until
-// the log has the current one.
+// The file `addresses` lists the member's peer URL, and up to 8 earlier ones
+// until the log has the current one.
 class EarlierAddresses {
  public:
   // Precedes a restore or a force. `flags` outlives it.
   explicit EarlierAddresses(const Flags& flags);
 
-  // Fails if a process at an earlier address has this directory's id. It asks
+  // Fails if a process has this directory's id at an earlier address, or at the
+  // current one if the member listens elsewhere. It waits 2 s at most, queries
   // nobody after a restore or a force, and changes no file.
   raft::Result<void> CheckNoOriginalRuns(
       raft::http::Loop& loop, const std::shared_ptr<raft::http::Tls>& tls);
@@ -34,8 +35,8 @@ class EarlierAddresses {
  private:
   const Flags& flags_;
   const uint64_t directory_;  // 0: the directory is new, or has no ids.
-  std::set<std::string> stored_;
-  std::set<std::string> addresses_;
+  std::vector<std::string> stored_;
+  std::vector<std::string> addresses_;  // The current one is first.
 };
 
 }  // namespace kv

@@ -31,13 +31,6 @@ std::string MemberDirectory(const Flags& flags) {
   return raft::durable::ParentOf(LogDirectory(flags, /*compatible=*/false));
 }
 
-// The file exists from a forced start until a start without the flag succeeds.
-// A supervisor that repeats the flag must not split the cluster once it has
-// grown.
-std::string ForcedPath(const Flags& flags) {
-  return raft::durable::Join(MemberDirectory(flags), "forced");
-}
-
 std::unexpected<raft::Error> FlagError(std::string_view flag,
                                        const raft::Error& error,
                                        std::string_view advice = "") {
@@ -82,9 +75,9 @@ void ReportLosses(const Flags& flags, const raft::LoadedState& state,
   }
   if (!state.set_aside.empty()) {
     Log(&logger, LogLevel::kWarn,
-        "the old files are in {}. Keep them, because they may have the only "
-        "copy of some writes",
-        state.set_aside);
+        "{}. Keep them, because they may have the only copy of some writes. "
+        "Move them to another volume if this one needs the room",
+        SetAsideText(state.set_aside));
   }
   if (state.commit == state.last.index) return;
   Log(&logger, LogLevel::kWarn,
@@ -105,23 +98,37 @@ raft::Result<void> ForceMember(FileSystem& files, const Flags& flags,
   const auto state =
       converts ? ForceNewClusterFrom(files, raftexample, cluster, machine)
                : ForceNewCluster(files, cluster, machine);
-  if (!state) return FlagError("--force-new-cluster", state.error());
+  if (!state) {
+    const bool is_unusable = state.error().code == raft::ErrorCode::kBadBytes;
+    return FlagError(
+        "--force-new-cluster", state.error(),
+        is_unusable ? ". Force another member, or restore a backup" : "");
+  }
   ReportLosses(flags, *state, logger);
   return raft::durable::ReplaceFile(files, ForcedPath(flags), "");
 }
 
 }  // namespace
 
+std::string ForcedPath(const Flags& flags) {
+  return raft::durable::Join(MemberDirectory(flags), "forced");
+}
+
+bool IgnoresForce(const Flags& flags) {
+  raft::durable::PosixFileSystem files;
+  return files.Kind(ForcedPath(flags)) == PathKind::kFile &&
+         raft::HasMemberLog(files, DiskOptionsOf(flags, false)) == true;
+}
+
 raft::Result<void> PrepareNewCluster(const Flags& flags,
                                      const raft::NodeOptions& node,
                                      raft::Logger& logger) {
   raft::durable::PosixFileSystem files;
-  const bool was_forced = files.Kind(ForcedPath(flags)) == PathKind::kFile;
-  if (flags.force_new_cluster && was_forced &&
-      raft::HasMemberLog(files, DiskOptionsOf(flags, false)) == true) {
+  if (flags.force_new_cluster && IgnoresForce(flags)) {
     Log(&logger, LogLevel::kWarn,
         "--force-new-cluster is ignored, because the previous start had it "
-        "too; to force another cluster, first start once without it");
+        "too; to force another cluster, delete {}",
+        ForcedPath(flags));
     return {};
   }
   if (!flags.force_new_cluster && flags.restore.empty()) return {};

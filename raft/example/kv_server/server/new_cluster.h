@@ -1,6 +1,8 @@
 // --restore and --force-new-cluster (docs/operations.md).
 #pragma once
 
+#include <string>
+
 #include "raft/base/error.h"
 #include "raft/base/logger.h"
 #include "raft/cluster/node/node_options.h"
@@ -13,6 +15,13 @@ namespace kv {
 raft::Result<void> PrepareNewCluster(const Flags& flags,
                                      const raft::NodeOptions& node,
                                      raft::Logger& logger);
+
+// The file exists from a forced start until a start without the flag succeeds.
+// A supervisor that repeats the flag must not split the cluster once it has
+// grown.
+std::string ForcedPath(const Flags& flags);
+// True if that file makes a start ignore --force-new-cluster.
+bool IgnoresForce(const Flags& flags);
 
 // Called when a start has succeeded. If it was not forced, the next start with
 // --force-new-cluster takes effect again.

@@ -1,6 +1,7 @@
 #include "raft/example/kv_server/server/server.h"
 
 #include <fmt/format.h>
+#include <malloc.h>
 
 #include <exception>
 #include <utility>
@@ -8,6 +9,7 @@
 #include "raft/cluster/http/net/address.h"
 #include "raft/cluster/http/net/socket.h"
 #include "raft/cluster/node/name_thread.h"
+#include "raft/example/kv_server/server/advice.h"
 #include "raft/example/kv_server/server/disk.h"
 #include "raft/example/kv_server/server/earlier_addresses.h"
 #include "raft/example/kv_server/server/listeners.h"
@@ -45,6 +47,14 @@ raft::Result<void> TryAddresses(const Flags& flags, raft::http::Loop& loop,
       fmt::format("{}: {}",
                   peers ? "--listen, --port" : "--cluster or --listen-peers",
                   (peers ? clients : peers).error().Text()));
+}
+
+// A restore or a force has loaded the store in this thread. The apply thread
+// loads it again, into another arena of glibc.
+void ReturnFreeMemory() {
+#ifdef __GLIBC__
+  malloc_trim(0);
+#endif
 }
 
 // A request whose handler throws gets 500, and the others go on.
@@ -92,17 +102,19 @@ raft::Result<void> Server::Begin(const Flags& flags) {
   raft::NodeOptions& options = settings.node;
   EarlierAddresses addresses(flags);
   if (auto ready = PrepareNewCluster(flags, options, logger_); !ready) {
-    return ready;
+    if (!flags.force_new_cluster) return ready;
+    return std::unexpected(WithReadAdvice(ready.error()));
   }
   if (auto alone = CheckForOtherStore(flags); !alone) return alone;
-  if (auto own = CheckStoredIdentity(flags, options); !own) return own;
+  if (auto own = CheckStoredIdentity(flags, options); !own) return std::unexpected(WithAdvice(flags, own.error()));
   if (auto only = addresses.CheckNoOriginalRuns(peer_loop_, settings.peers.tls);
       !only) {
     return only;
   }
+  ReturnFreeMemory();
   // Only now: a new log founds the cluster as these flags have it, for good.
   auto log = OpenLog(flags, options.founders, counters_, logger_);
-  if (!log) return std::unexpected(std::move(log.error()));
+  if (!log) return std::unexpected(WithAdvice(flags, std::move(log.error())));
   // The log's lock shows that no other process of this member is recording.
   if (!flags.record.empty()) {
     auto recorder = raft::Recorder::Open(flags.record, flags.id, &logger_);

@@ -41,6 +41,8 @@ struct MachineOptions {
   // Without it, a KeyWrite entry is an error.
   Digest digest = nullptr;
   size_t changes_kept = StateSummary::kChangesKept;  // See StateSummary.
+  // Skips all keys and sessions, to learn the members in little memory.
+  bool members_only = false;
 };
 
 // Reads its own entries and snapshots, and those of raftexample, in both modes.
