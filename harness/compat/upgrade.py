@@ -13,7 +13,13 @@ import shutil
 import sys
 from collections.abc import Callable, Iterator
 
-from harness.compat import data_directories, namespace, releases, spellings, start_memory
+from harness.compat import (
+    data_directories,
+    namespace,
+    releases,
+    spellings,
+    start_memory,
+)
 from harness.compat.cluster import (
     INITIAL_MEMBERS,
     RAFTEXAMPLE,

@@ -15,7 +15,10 @@ from harness.campaign.engines.engine import (
     last_words,
     report_in,
 )
-from harness.campaign.engines.shared_options import CONSTANT_RESULTS, shared_options
+from harness.campaign.engines.shared_options import (
+    CONSTANT_RESULTS,
+    shared_options,
+)
 from harness.campaign.engines.strategies import (
     CORE,
     backend_for,
