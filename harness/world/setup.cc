@@ -72,8 +72,8 @@ constexpr auto kFields = std::to_array<SetupField>({
     {"unlimited", &Setup::unlimited, 0, kMask,
      "nodes that keep the defaults of the five size and in-flight limits"},
     {"threads", &Setup::threads, 0, 1,
-     "simulate the library's threaded node in the I/O modes async, late and "
-     "disk"},
+     "model separate threads for writing and applying in the I/O modes async, "
+     "late and disk; drive=node runs the real node"},
     {"slow_reads", &Setup::slow_reads, 0, 1,
      "delay reads of snapshots and old entries until later ticks"},
     {"direct_storage", &Setup::direct_storage, 0, 1,

@@ -40,9 +40,9 @@ std::vector<NamedAction> Rows() {
   using enum NodeFault;
   return {
       Row(kDiskError, "disk_error", {kOperation},
-          "That one of the following file operations fails."),
+          "File operation number `operation` from here fails."),
       Row(kSyncError, "fsync_error", {kOperation},
-          "That one of the following fsyncs fails."),
+          "The fsync number `operation` from here fails."),
       Row(kSnapshotDiskError, "snapshot_disk_error", {kOperation},
           "That file operation of the snapshot thread fails."),
       Row(kPowerCut, "power_cut", {kOperation},
@@ -100,7 +100,7 @@ std::vector<NamedAction> Rows() {
           "The newest snapshot has a flipped bit when it is read for a peer, "
           "until the node replaces it or restarts."),
       Row(kFileError, "file_error", {kCall, kNthCall},
-          "That one of the following calls of this kind fails, even after a "
+          "Call number `nth` of this kind from here fails, even after a "
           "restart."),
       InterruptedRow(Verb::kReady, "interrupted_ready",
                      "As `ready`, but another thread runs a round at that "

@@ -93,7 +93,8 @@ std::vector<NamedAction> FaultPhaseRows() {
        "addresses."},
       FaultRow(Fault::kReset, "reset_connection",
                {kNode, kPeer, kStream, kAfterBytes, kEnd, kConnection},
-               "One end of a connection is reset, once so many more bytes have "
+               "One end of a connection is reset, once `after_bytes` more "
+               "bytes have "
                "reached it."),
       FaultRow(Fault::kSilence, "silence_connection",
                {kNode, kPeer, kStream, kAfterBytes, kEnd, kConnection,
@@ -117,8 +118,9 @@ std::vector<NamedAction> FaultPhaseRows() {
                {kNode, kFirstPasses},
                "The member's connections hang on more than 1,400 bytes at "
                "once."),
-      FaultRow(Fault::kSlowWorker, "slow_worker", {kNode, kWorker, kRoundMs},
-               "Each round of that worker takes up to so long."),
+      FaultRow(
+          Fault::kSlowWorker, "slow_worker", {kNode, kWorker, kRoundMs},
+          "Each round of that worker takes up to `round_ms` milliseconds."),
       FaultRow(
           Fault::kSlowClient, "slow_client", {kNode, kHabit},
           "A client misbehaves. One that trickles sends a byte per "

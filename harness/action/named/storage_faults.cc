@@ -12,7 +12,8 @@ const ActionTable& CoreFaults() {
         {},
         {kNodeParameter, {"writes_kept", &Action::option}},
         "The node's oldest unsynced write fails, or with `drive=atomic` its "
-        "next one. The node stops, and so many unsynced writes survive."}}};
+        "next one. The node stops, and `writes_kept` unsynced writes "
+        "survive."}}};
   return table;
 }
 
@@ -26,7 +27,7 @@ const ActionTable& DiskFaults() {
         {kNodeParameter,
          {"call", &Action::option, 1, kCalls, 0, FileDisk::kFailingNames},
          {"skip", &Action::option, kCalls}},
-        "So many calls of that kind succeed, and the next one fails."}}};
+        "`skip` calls of that kind succeed, and the next one fails."}}};
   return table;
 }
 
