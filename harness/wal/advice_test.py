@@ -235,6 +235,15 @@ class AdviceTest(unittest.TestCase):
         self.assertIn(f"old files of {size / 2**20:.1f} MiB are in {aside}",
                       self.cluster.log(1).read_text())
 
+    def test_the_directory_of_another_member_needs_no_recovery(self):
+        self.fill(1)
+        self.member.rename(self.data / "kv-2")
+        self.cluster.add_ports(2)
+        del self.cluster.peers[1]
+        for flags in ((), ("--repair",), (FORCE,)):
+            self.assertRegex(self.refusal(*flags, member=2),
+                             "another node or cluster: check --id, --cluster-id and --data$")
+
     def test_a_bad_block_that_a_snapshot_covers_costs_nothing(self):
         self.fill(1)
         segment = segment_of(self.member)

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <cerrno>
+#include <cstddef>
+#include <string>
 #include <string_view>
 #include <system_error>
 #include <utility>
@@ -14,6 +16,8 @@
 
 namespace kv {
 namespace {
+
+constexpr std::string_view kOtherLog = "is the log of another node or cluster";
 
 // RepairMember decides before its first change, which fails here.
 class UnchangedFiles final : public raft::durable::PosixFileSystem {
@@ -67,11 +71,16 @@ std::string AfterDamage(const Flags& flags, const raft::Error& damage) {
 
 }  // namespace
 
-raft::Error WithReadAdvice(raft::Error error) {
-  if (!IsUnreadable(error)) return error;
-  error.detail +=
-      ". If the device is down, bring it back. Otherwise copy the files with "
-      "ddrescue, or what is recoverable with 'raftproof wal cut'";
+raft::Error WithAccessAdvice(raft::Error error) {
+  if (const size_t at = error.detail.find(kOtherLog); at != std::string::npos) {
+    // The rest is advice for damaged files.
+    error.detail.resize(at + kOtherLog.size());
+    error.detail += ": check --id, --cluster-id and --data";
+  } else if (IsUnreadable(error)) {
+    error.detail +=
+        ". If the device is down, bring it back. Otherwise copy the files with "
+        "ddrescue, or what is recoverable with 'raftproof wal cut'";
+  }
   return error;
 }
 
@@ -81,7 +90,7 @@ raft::Error WithAdvice(const Flags& flags, raft::Error error) {
   if (error.detail.contains("force a new cluster") && IgnoresForce(flags))
     error.detail +=
         fmt::format(". Before a force, delete {}", ForcedPath(flags));
-  return WithReadAdvice(std::move(error));
+  return WithAccessAdvice(std::move(error));
 }
 
 }  // namespace kv

@@ -7,8 +7,8 @@
 
 namespace kv {
 
-// Adds advice if the device has failed a read.
-raft::Error WithReadAdvice(raft::Error error);
+// Adds advice if the device has failed a read, or the log is another member's.
+raft::Error WithAccessAdvice(raft::Error error);
 
 // Adds advice to the error of a start or a repair. It advises a repair only if
 // that would be accepted, and changes no file.

@@ -103,7 +103,7 @@ raft::Result<void> Server::Begin(const Flags& flags) {
   EarlierAddresses addresses(flags);
   if (auto ready = PrepareNewCluster(flags, options, logger_); !ready) {
     if (!flags.force_new_cluster) return ready;
-    return std::unexpected(WithReadAdvice(ready.error()));
+    return std::unexpected(WithAccessAdvice(ready.error()));
   }
   if (auto alone = CheckForOtherStore(flags); !alone) return alone;
   if (auto own = CheckStoredIdentity(flags, options); !own) return std::unexpected(WithAdvice(flags, own.error()));
