@@ -18,7 +18,7 @@ from ci.linting.command import BATCHES_TO_PRECOMPILE
 
 COPIED = ("ci/bazel/compiler.bzl",
           "ci/lint", "ci/setup", "ci/env.sh", "ci/run_module.sh",
-          "ci/toolchain.sh",
+          "ci/apt.sh", "ci/toolchain.sh",
           "ci/__init__.py", "ci/linting/__init__.py", "ci/linting/command.py",
           "ci/linting/linters.py", "ci/linting/sources.py",
           "ci/linting/precompiled.py", "ci/linting/tidy.py",

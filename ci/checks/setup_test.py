@@ -10,9 +10,9 @@ import unittest
 
 from harness.support.paths import ROOT
 
-COPIED = ("ci/setup", "ci/env.sh", "ci/toolchain.sh", "ci/environment.yml")
+COPIED = ("ci/setup", "ci/apt.sh", "ci/env.sh", "ci/toolchain.sh", "ci/environment.yml")
 UTILITIES = ("bash", "cat", "chmod", "dirname", "env", "flock", "grep", "ln", "mkdir",
-             "mv", "readlink", "rm", "sed", "sha256sum", "touch", "uname")
+             "mv", "readlink", "rm", "sed", "sha256sum", "sleep", "touch", "uname")
 CONDA = """\
 echo "$@" >> "$LOG"
 [ -z "$CONDA_FAILS" ] || { mkdir -p "$5/bin"; exit 1; }
@@ -105,6 +105,20 @@ class SetupTest(unittest.TestCase):
     def test_any_other_conflict_is_an_error(self):
         self.fake("apt-get", "case $* in *--no-remove*) exit 100 ;; esac")
         self.assertIn("by removing others", self.setup("--campaign", code=1))
+
+    def test_it_waits_for_each_lock_of_apt(self):
+        self.fake("apt-get", """case $1 in --simulate) exit ;; esac
+            [ -e "$LOG.$1" ] && echo "$@" >> "$LOG" && exit
+            touch "$LOG.$1"
+            echo "E: Could not get lock /var/lib/lock. It is held by process 7" >&2
+            exit 100""")
+        self.assertEqual(self.setup("--campaign").count("waiting for another program"), 2)
+        self.assertRegex(self.log.read_text(), r"\Aupdate\ninstall .*clang-19")
+
+    def test_a_lock_that_stays_is_named(self):
+        self.fake("apt-get", "echo 'E: Could not get lock /x. It is held by process 7' >&2; exit 100")
+        self.assertRegex(self.setup("--campaign", code=1, RAFTPROOF_APT_WAIT="0"),
+                         "still holds apt's lock: .*process 7\n$")
 
     def test_only_bazel_7_gets_options_that_bazel_4_refuses(self):
         self.setup("--campaign")

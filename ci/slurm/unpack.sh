@@ -12,6 +12,9 @@ fail() {
   exit 1
 }
 
+# shellcheck source=ci/apt.sh
+. "$(dirname "$0")/../apt.sh"
+
 [[ ! -d $out/slurm ]] || exit 0
 ((EUID == 0)) || fail "--slurm needs root"
 echo "ci/setup: unpacking ${packages[*]} into out/slurm"
@@ -20,9 +23,9 @@ scratch=$(mktemp -d "$out/slurm.XXXXXX")
 trap 'rm -rf "$scratch"' EXIT
 chmod 755 "$scratch"
 mkdir "$scratch/partial"
-apt-get -qq update || fail "cannot reach Debian's packages"
+waiting_for_apt apt-get -qq update || fail "cannot reach Debian's packages"
 # This also fetches the libraries that the system lacks.
-apt-get -qq install --download-only --reinstall --no-install-recommends \
+waiting_for_apt apt-get -qq install --download-only --reinstall --no-install-recommends \
   -o "Dir::Cache::archives=$scratch" "${packages[@]}" ||
   fail "cannot download ${packages[*]}"
 for package in "$scratch"/*.deb; do
