@@ -76,9 +76,10 @@ def built_program():
 def server_simulation(program: pathlib.Path) -> pathlib.Path:
     """The program that `program` starts for drive=server, which may be missing.
     That of the checkout's own build is brought up to date. Raises Refused."""
-    own = [path.resolve() for name in ("raftproof", "campaign_raftproof")
-           for path in ROOT.glob(f"bazel-out/*-opt-opt/bin/harness/{name}")]
     # A test would wait for the Bazel that runs it.
-    if HAS_CHECKOUT and program in own and "TEST_TMPDIR" not in os.environ:
+    if (HAS_CHECKOUT and "TEST_TMPDIR" not in os.environ
+            and program.is_relative_to((ROOT / "bazel-out").resolve())
+            and program in (path.resolve() for path in
+                            programs("--config=opt", RAFTPROOF, FOR_CAMPAIGNS))):
         built("--config=opt", f"//harness:{program.name}_server")
     return program.with_name(program.name + "_server")
