@@ -16,20 +16,14 @@ write_if_changed() {
 }
 
 # Bazel 7 enables modules and toolchain resolution. Both are turned off, so that
-# it downloads nothing and uses the toolchains of WORKSPACE, as Bazel 4 does.
-# Later versions have no built-in C++ rules to forward to, and use MODULE.bazel.
+# it reads WORKSPACE and downloads nothing, as Bazel 4 does. Later versions read
+# MODULE.bazel, and need no option.
 version_options() {
   local version
   version=$(cd "$root" && "$1" --version) || fail "'$1 --version' failed"
-  case $version in
-    'bazel 7.'*)
-      echo "common --noenable_bzlmod"
-      echo "build --noincompatible_enable_cc_toolchain_resolution"
-      ;;
-    'bazel '[89].*)
-      echo "build --repo_env=CC=$(command -v clang-19 || command -v clang)"
-      ;;
-  esac
+  [[ $version == 'bazel 7.'* ]] || return 0
+  echo "common --noenable_bzlmod"
+  echo "build --noincompatible_enable_cc_toolchain_resolution"
 }
 
 configure_bazel() {

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Runs the compiler with the precompiled header that fits the file (compiler.bzl).
+# docs/contributing/build-time.md lists all that it changes.
 set -uo pipefail
 
 compiler=%{compiler}
@@ -42,6 +43,7 @@ for word in "$@"; do
     # Markers from .bazelrc. A precompiled header fits only the same macros.
     -DRAFTPROOF_COLD) is_cold=1 && continue ;;
     -DRAFTPROOF_HOT) is_hot=1 && continue ;;
+    -DRAFTPROOF_IGNORELIST) word=-fsanitize-ignorelist=${0%/*}/ignorelist.txt ;;
     -DRAFTPROOF_REQUIRE_PCH) requires_headers=1 && continue ;;
     -DRAFTPROOF_KEEP_TEMPLATES_LOCAL) keeps_templates_local=1 && continue ;;
     -DRAFTPROOF_USES_CLI11) uses_cli11=1 && continue ;;

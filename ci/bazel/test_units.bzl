@@ -9,7 +9,7 @@ is named after. Otherwise it is a link to a program of its own.
 
 load("@rules_cc//cc:defs.bzl", "cc_binary", plain_cc_test = "cc_test")
 
-_ENABLED = "//ci/bazel:units"
+_DISABLED = "//ci/bazel:no_units"
 _GTEST_MAIN = "@googletest//:gtest_main"
 _UNIT = "unit_test"
 
@@ -64,8 +64,8 @@ def cc_test(name, srcs = [], deps = [], unit = True, **kwargs):
     _linked_test(
         name = name,
         program = select({
-            _ENABLED: ":" + _UNIT,
-            "//conditions:default": ":%s_alone" % name,
+            _DISABLED: ":%s_alone" % name,
+            "//conditions:default": ":" + _UNIT,
         }),
         test_deps = deps,
         test_source = srcs[0],

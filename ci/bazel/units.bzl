@@ -1,19 +1,19 @@
 """Unity builds: a package's library sources are compiled as one unit.
 
 The files of a package instantiate mostly the same templates, so compiling them
-together is several times faster. `--define=units=1` turns this on (.bazelrc).
-Without it, `cc_library` below is the ordinary rule.
+together is several times faster. `--define=units=0` turns this off, and makes
+`cc_library` below the ordinary rule.
 
 A BUILD file loads `cc_library` from here and ends with `compile_as_units()`.
 See docs/contributing/build-time.md.
 """
 
-load("@rules_cc//cc:defs.bzl", plain_cc_library = "cc_library")
 load("@rules_cc//cc/common:cc_info.bzl", "CcInfo")
+load("//ci/bazel:optimized.bzl", "IS_ROOT", plain_cc_library = "cc_library")
 load("//ci/bazel:precompiled.bzl", "precompiled_header")
 load("//ci/bazel:test_units.bzl", "declare_test_unit")
 
-_ENABLED = "//ci/bazel:units"
+_DISABLED = "//ci/bazel:no_units"
 
 # Subcommands have a unit of their own. They have many more dependencies than
 # the rest of their package, and .bazelrc selects their flags by the file name.
@@ -44,8 +44,14 @@ _unit_member = rule(
     },
 )
 
+# gcc takes the sources that a unit includes for headers.
+_PREAMBLE = """#ifndef __clang__
+#pragma GCC diagnostic ignored "-Wsubobject-linkage"
+#endif
+"""
+
 def _unit_source_impl(ctx):
-    ctx.actions.write(ctx.outputs.out, "".join([
+    ctx.actions.write(ctx.outputs.out, _PREAMBLE + "".join([
         '#include "%s/%s"\n' % (ctx.label.package, source)
         for source in ctx.attr.sources
     ]))
@@ -79,7 +85,7 @@ def cc_library(
         keeps the library out of the unit.
     """
     own_deps = []
-    if precompiled and native.repository_name() == "@":  # Embedders have other toolchains.
+    if precompiled and IS_ROOT:  # Embedders have other toolchains.
         precompiled_header(
             name = name + "_precompiled",
             hdrs = hdrs,
@@ -107,16 +113,16 @@ def cc_library(
             visibility = ["//visibility:private"],
         )
         srcs = select({
-            _ENABLED: [
+            _DISABLED: srcs,
+            "//conditions:default": [
                 source
                 for source in srcs
                 if source not in sources and not _is_generated(source)
             ],
-            "//conditions:default": srcs,
         })
         deps = deps + select({
-            _ENABLED: [":%s_unit_member" % name],
-            "//conditions:default": [],
+            _DISABLED: [],
+            "//conditions:default": [":%s_unit_member" % name],
         })
     plain_cc_library(
         name = name,

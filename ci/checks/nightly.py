@@ -283,9 +283,9 @@ TIERS = {"nightly": {
         "aarch64"),
     "stores": Part(once(*toolchain_test("stores")),
                    "a state machine on LevelDB and on RocksDB, and its mutants"),
-    "conda": Part(once(*toolchain_test("conda")),
+    "conda": Part(lambda _: each(*map(toolchain_test, ("conda", "modules"))),
                   "a campaign and the tests with conda-forge's toolchain, Bazel "
-                  "modules and libc++; needs micromamba"),
+                  "modules and libc++; needs micromamba", limit=LONG),
     "bazel9": Part(once(*toolchain_test("bazel9")),
                    "Bazel 9 loads every target; needs micromamba"),
     "docs": Part(once("ci/run_module.sh", "ci.checks.manual.slow_commands"),

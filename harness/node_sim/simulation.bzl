@@ -64,7 +64,7 @@ def raft_simulation(name, srcs, deps = [], runs = 200, size = "medium", rapidche
         name = name + "_test",
         size = size,
         tags = tags,
-        deps = [_label("test_main")] + workload,
+        deps = [_label("test_main")] + workload + [Label("//ci/bazel:premature_exit")],
         **dict(kwargs, **of_test)
     )
 

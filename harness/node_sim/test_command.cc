@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
+#include <filesystem>
 #include <fstream>
 #include <memory>
 #include <vector>
@@ -35,6 +36,16 @@ void TakeShard(SimulationOptions& options) {
   const uint64_t runs = std::max(options.runs, shards);
   options.seed += (shard * (runs / shards)) + std::min(shard, runs % shards);
   options.runs = (runs / shards) + (shard < runs % shards ? 1 : 0);
+}
+
+// Bazel fails a test that leaves this file behind, as a call of _exit(0) does.
+// Returns its path, or nothing if there is none to remove.
+std::filesystem::path CreatePrematureExitFile() {
+  const char* const path = std::getenv("TEST_PREMATURE_EXIT_FILE");
+  // An existing file belongs to a test that has started this one.
+  if (path == nullptr || std::ifstream(path)) return {};
+  std::ofstream(path).flush();
+  return path;
 }
 // NOLINTEND(concurrency-mt-unsafe)
 
@@ -87,7 +98,10 @@ int SimulationTestMain(const Workload& workload, int argc, char** argv) {
     return 2;
   }
   TakeShard(options);
-  return Simulate(workload, options) ? 0 : 1;
+  const std::filesystem::path running = CreatePrematureExitFile();
+  const bool passed = static_cast<bool>(Simulate(workload, options));
+  if (!running.empty()) std::remove(running.c_str());
+  return passed ? 0 : 1;
 }
 
 }  // namespace harness

@@ -20,6 +20,9 @@ def refuse_undeclared(event: str, arguments: "tuple[object, ...]") -> None:
         raise RuntimeError(f'the test reads {path}: add "{kind}" to `reads` in its BUILD file')
 
 
+# A test may run another test program and expect it to crash. Bazel would take
+# the file that it leaves for this test's own.
+os.environ.pop("TEST_PREMATURE_EXIT_FILE", None)
 if len(DECLARED) < len(files.KINDS):
     sys.addaudithook(refuse_undeclared)
 if os.environ.get("TESTBRIDGE_TEST_ONLY"):

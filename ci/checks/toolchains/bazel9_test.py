@@ -4,11 +4,11 @@ Bazel 9 has no C++ rules of its own, and no package has a rules_cc for it. The
 stand-ins here only declare the rules' attributes, so nothing is compiled.
 """
 
+import re
 import shutil
 
 from ci.checks.toolchains import registry, scratch
 from ci.checks.toolchains.scratch import call
-from ci.linting.tools import CONDA_TOOLS
 
 ATTRIBUTES = """
 _ATTRIBUTES = (
@@ -21,6 +21,7 @@ _ATTRIBUTES = (
     {"env": attr.string_dict()}
 )
 """
+BY_NAME = "def %s(name, **_):\n    native.filegroup(name = name)\n"
 
 
 def rules(*names):
@@ -32,7 +33,10 @@ def rules(*names):
 
 RULE_SETS = {
     "rules_cc/cc/BUILD": "",
-    "rules_cc/cc/defs.bzl": rules("cc_binary", "cc_library", "cc_test"),
+    "rules_cc/cc/defs.bzl": rules("cc_binary", "cc_library", "cc_test") + BY_NAME %
+    "cc_toolchain" + BY_NAME % "cc_toolchain_suite",
+    "rules_cc/cc/private/toolchain/BUILD": "",
+    "rules_cc/cc/private/toolchain/unix_cc_toolchain_config.bzl": BY_NAME % "cc_toolchain_config",
     "rules_cc/cc/find_cc_toolchain.bzl": "find_cc_toolchain = None\n",
     "rules_cc/cc/common/BUILD": "",
     "rules_cc/cc/common/cc_common.bzl": "cc_common = None\n",
@@ -50,20 +54,19 @@ class Bazel9Test(scratch.ScratchTest):
     def setUpClass(cls):
         super().setUpClass()
         call(cls.checkout, "ci/setup")
-        conda = next(filter(shutil.which, CONDA_TOOLS), CONDA_TOOLS[0])
-        prefix = cls.scratch / "conda"
-        call(cls.scratch, conda, "create", "--yes", "--prefix", prefix,
-             "--override-channels", "--channel", "conda-forge", "bazel=9.0.0")
-        (installed,) = prefix.glob("share/bazel/install/*/")
-        cls.bazel = ("env", f"JAVA_HOME={prefix}/lib/jvm", prefix / "bin/bazel")
+        cls.bazel = scratch.install_bazel9(cls.scratch / "conda")
+        (installed,) = cls.scratch.glob("conda/share/bazel/install/*/")
         scratch.write(cls.scratch / "rule_sets", RULE_SETS)
         registry.write_registry(cls.scratch / "registry", cls.checkout / "MODULE.bazel",
                                 installed, cls.scratch / "rule_sets")
 
+    def options(self):
+        return (f"--registry=file://{self.scratch}/registry", "--lockfile_mode=off",
+                "--repository_disable_download")
+
     def load(self, folder, query, succeeds=True):
-        return call(folder, *self.bazel, "query", "--enable_bzlmod", "--noimplicit_deps",
-                    f"--registry=file://{self.scratch}/registry", "--lockfile_mode=off",
-                    "--repository_disable_download", query, succeeds=succeeds)
+        return call(folder, *self.bazel, "query", "--noimplicit_deps", *self.options(), query,
+                    succeeds=succeeds)
 
     def test_every_target_loads_with_its_dependencies(self):
         # deps() would also load the tools of Bazel, which need the real rule sets.
@@ -71,6 +74,18 @@ class Bazel9Test(scratch.ScratchTest):
         labels = self.load(self.checkout, " + ".join(used)).split()
         self.assertIn("//harness:raftproof", labels)
         self.assertIn("@fmt//:fmt", labels)
+
+    def test_the_toolchains_load(self):
+        output = self.load(self.checkout, "deps(@raftproof_toolchains//:cc, 1)")
+        self.assertRegex(output, r"\+clang_fuzz_cluster//:cc")
+
+    def test_bazel_accepts_every_configuration(self):
+        names = set(re.findall(r"(?m)^\w+:(\S+)", (self.checkout / ".bazelrc").read_text()))
+        for name in names:
+            # An unknown option ends it before it looks for the target.
+            output = call(self.checkout, *self.bazel, "test", f"--config={name}",
+                          *self.options(), "//:", succeeds=False)
+            self.assertIn("empty target name", output)
 
     def test_another_module_loads_the_library(self):
         embedder = self.scratch / "embedder"

@@ -76,6 +76,32 @@ class BuildRulesTest(scratch.ScratchTest):
                             succeeds=False)
         self.assertIn("does not depend on a module exporting 'sample/low.h'", output)
 
+    def test_every_toolchain_has_precompiled_headers_that_fit(self):
+        programs = {"raft/sample": ("a", "a_test"), "harness/world/sample": ("a", "a_command")}
+        for package, names in programs.items():
+            write(self.checkout / package, {f"{name}.cc": "int main() {}\n" for name in names} | {
+                "BUILD.bazel": 'load("@rules_cc//cc:defs.bzl", "cc_binary")\n' + "".join(
+                    f'cc_binary(name = "{name}", srcs = ["{name}.cc"])\n' for name in names)})
+        both = ("//raft/sample:a", "//harness/world/sample:a")
+        commands = (*both, "//harness/world/sample:a_command")
+        tests = (*commands, "//raft/sample:a_test")
+        for config, labels in {
+                "werror": tests, "asan": tests, "strict": tests, "tsan": tests, "opt": commands,
+                "hunt": both, "install": both, "fuzz": both, "fuzz-cluster": both,
+                "fuzz-fast": both, "fuzz-cluster-fast": both}.items():
+            with self.subTest(config):
+                self.bazel("build", f"--config={config}", "--copt=-DRAFTPROOF_REQUIRE_PCH",
+                           "--output_groups=compilation_outputs", *labels)
+
+    def test_a_precompiled_header_follows_bazelrc(self):
+        options = (self.checkout / ".bazelrc").read_text()
+        self.addCleanup(write, self.checkout, {".bazelrc": options})
+        build = ("build", "--copt=-DRAFTPROOF_REQUIRE_PCH", "//sample:unit")
+        self.bazel(*build)
+        self.bazel(*build, "--copt=-fno-rtti", succeeds=False)
+        write(self.checkout, {".bazelrc": options + "build --copt=-fno-rtti\n"})
+        self.bazel(*build)
+
     def test_warnings_are_errors_only_on_request(self):
         self.assertIn("unused variable", self.bazel("build", "//sample:warns"))
         self.bazel("build", "--config=werror", "//sample:warns", succeeds=False)

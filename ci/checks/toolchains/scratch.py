@@ -1,12 +1,14 @@
 """Scratch copies of the checkout and embedding workspaces, for build tests."""
 
 import pathlib
+import shutil
 import subprocess
 import tempfile
 import unittest
 from collections.abc import Sequence
 
 from ci.checks.manual.session import copy_checkout
+from ci.linting.tools import CONDA_TOOLS
 from harness.support.paths import ROOT
 
 
@@ -40,6 +42,14 @@ def call(folder: pathlib.Path, *command: str | pathlib.Path,
         raise AssertionError(f"{' '.join(map(str, command))} ended with "
                              f"{done.returncode}:\n{done.stdout[-6000:]}")
     return done.stdout
+
+
+def install_bazel9(prefix: pathlib.Path) -> tuple[str | pathlib.Path, ...]:
+    """Installs conda-forge's Bazel 9, and returns its command."""
+    conda = next(filter(shutil.which, CONDA_TOOLS), CONDA_TOOLS[0])
+    call(prefix.parent, conda, "create", "--yes", "--prefix", prefix,
+         "--override-channels", "--channel", "conda-forge", "bazel=9.0.0")
+    return "env", f"JAVA_HOME={prefix}/lib/jvm", prefix / "bin/bazel"
 
 
 class ScratchTest(unittest.TestCase):

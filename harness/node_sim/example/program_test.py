@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Tests the commands of a workload's program, and `raftproof` on nodes.
 
-    program_test.py RAFTPROOF BANK BANK_WITH_A_BUG BANK_TEST
+    program_test.py RAFTPROOF BANK BANK_WITH_A_BUG BANK_TEST SECOND_PROTOBUF
 """
 
 import json
@@ -13,7 +13,7 @@ import sys
 import tempfile
 import unittest
 
-RAFTPROOF, BANK, BROKEN_BANK, BANK_TEST = map(os.path.abspath, sys.argv[1:5])
+RAFTPROOF, BANK, BROKEN_BANK, BANK_TEST, SECOND_PROTOBUF = map(os.path.abspath, sys.argv[1:6])
 
 
 class ProgramTest(unittest.TestCase):
@@ -130,6 +130,18 @@ class ProgramTest(unittest.TestCase):
         self.assertTrue((self.folder / "status").exists())
         for wrong in "--speed=1", "0", "--seed=-1":
             self.assertIn("see --help", self.call(2, BANK_TEST, wrong))
+
+    def test_a_test_leaves_only_another_tests_premature_exit_file(self):
+        file = self.folder / "running"
+        for belongs_to_another_test in False, True:
+            subprocess.run((BANK_TEST, "1", "--steps=20"), check=True, capture_output=True,
+                           env={"TEST_PREMATURE_EXIT_FILE": file}, cwd=self.folder)
+            self.assertEqual(file.exists(), belongs_to_another_test)
+            file.touch()
+
+    def test_a_second_protobuf_ends_in_the_remedy(self):
+        message = self.call(2, "env", f"LD_PRELOAD={SECOND_PROTOBUF}", BANK, "run")
+        self.assertRegex(message, r"(?s)second_protobuf\.so\n.*override_repo")
 
     def test_the_help_is_short_and_has_only_the_programs_options(self):
         for program in BANK, RAFTPROOF:
