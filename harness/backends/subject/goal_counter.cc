@@ -180,7 +180,10 @@ void GoalCounter::Stepped(World& world, const Rules& rules,
 
 void GoalCounter::CountForwarded(World& world, const invariants::Step& step,
                                  const Status& status) {
-  const auto appended = std::span(status.log).last(step.appended.size());
+  // After a snapshot, entries that the status omits may count as appended.
+  const auto appended =
+      std::span(status.log)
+          .last(std::min(step.appended.size(), status.log.size()));
   for (const LogEntry& entry : appended) {
     if (entry.command <= 0) continue;
     const auto number = static_cast<uint64_t>(entry.command);
