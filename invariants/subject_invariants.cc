@@ -28,6 +28,11 @@ constexpr auto kSubjectInvariants = std::to_array<Invariant>({
      "positions than it was submitted, unless the network has duplicated a "
      "message since.",
      nullptr, 0, Topic::kApplying, Level::kBlackBox},
+    {"applied_indexes_match",
+     "If the adapter reports log indexes, a command is applied with an index "
+     "that its caller was given. While a node is up, its indexes are "
+     "consecutive, and continue after a snapshot's.",
+     nullptr, 0, Topic::kApplying, Level::kBlackBox},
     {"commits_have_a_quorum",
      "A leader commits an entry only if a quorum has held it, in any "
      "membership that can be in effect (Raft paper §5.3, figure 2).",

@@ -30,7 +30,8 @@ namespace {
     _exit(1);
   }
   if (WEXITSTATUS(status) == 0 && access(file, F_OK) == 0) {
-    std::fputs("the test exited prematurely; --isolate finds the run\n", stderr);
+    std::fputs("the test exited prematurely; --isolate finds the run\n",
+               stderr);
     _exit(1);
   }
   _exit(WEXITSTATUS(status));

@@ -250,6 +250,9 @@ TIERS = {"nightly": {
                         "schedule_fuzz finds memory errors injected into the library"),
     "other-bugs": Part(subject_bugs, "hashicorp/raft's stored traces, and other "
                        "libraries' bugs without the harness; needs micromamba"),
+    "adapters": Part(once("ci/run_module.sh", "ci.checks.released_adapters_test"),
+                     "the installed adapters on the libraries of Debian 12 and 13; "
+                     "needs micromamba"),
     "life": Part(timed("ci/campaign_life_test.py", "--for"), "kill and merge "
                  "campaigns while a bug is found, fixed and reintroduced", 10),
     "debug": Part(once("ci/checks/debug_test.py"), "gdb shows lines and variables"),

@@ -18,9 +18,37 @@ from harness.support.paths import ROOT
 
 KIT = ROOT / "harness/subject/kits/go"
 EXAMPLE = KIT / "threads/example"
+GO = ROOT / "out/go-1.26/bin/go"
 MODULE = "raftproof/subject/threads/example"
 BUGS = ("old_reply", "vote_not_stored", "old_snapshot", "term_after_unlock", "apply_under_lock")
 SEED = int(os.environ.get("SEED", time.time()))
+
+# Each is a list of edits of the example: a file, a text, and its replacement.
+WITHOUT_LOG = ("lab/raftproof_log.go", ") RaftproofLog(", ") unused(")
+BATCHES = [
+    ("raft/raft.go", "go r.runApplier()", "r.applied = r.Base; go r.applyBatches()"),
+    ("raft/replication.go", "log, index, args.Data\n", "log, index, args.Data; r.applied = index; "
+     "go r.config.Apply(Applied{index, log[0], args.Data})\n")]
+CORRECT = {
+    "commit_index_from_0": [
+        WITHOUT_LOG,
+        ("raft/raft.go", "r.snapshot, r.commit = ", "r.snapshot, r.applied = "),
+        ("raft/replication.go", "index > r.commit && r.termAt", "index > max(r.commit, r.Base) && r.termAt"),
+        ("raft/replication.go", "index <= r.commit &&", "index <= max(r.commit, r.Base) &&"),
+        ("raft/replication.go", "reply.Index = r.commit", "reply.Index = max(r.commit, r.Base)")],
+    "pooled_timers": [("raft/raft.go", "save() {", "save() { defer watch()()")],
+    "conditional_snapshots": [
+        ("raft/raft.go", "go r.runApplier()", "r.applied = r.Base; go r.applyBatches()"),
+        ("raft/replication.go", "\tlog := []Entry{{", "\tr.offer(args, reply)\n}\n\n"
+         "func (r *Raft) install(index int, args *SnapshotArgs) {\n\tlog := []Entry{{"),
+        ("raft/variations.go", "r.applied = index // Installs.", "r.applied = index\n"
+         "\tr.install(index, &SnapshotArgs{LastIncludedTerm: term, Data: data})"),
+        ("raft/variations.go", ") condInstallSnapshot(", ") CondInstallSnapshot(")],
+}
+WRONG_INDEXES = {
+    "caller_got_another": ("raft/raft.go", "return r.last(), r.Term", "return len(r.Log) - 1, r.Term"),
+    "not_consecutive": ("lab/raft.go", "SnapshotIndex: a.Index", "SnapshotIndex: a.Index + 1"),
+}
 
 
 def raftproof(*arguments):
@@ -42,15 +70,27 @@ class ThreadedGo(unittest.TestCase):
         print(f"seed {SEED}", flush=True)
 
     @classmethod
-    def build(cls, package):
+    def build(cls, package, **variables):
         output = pathlib.Path(tempfile.mkdtemp(dir=cls.folder), "subject")
         subprocess.run((KIT / "build_subject", package, "-o", output, "--go",
-                        ROOT / "out/go-1.26/bin/go"), check=True,
-                       env={**os.environ, "GOCACHE": str(ROOT / "out/go_cache")})
+                        GO), check=True,
+                       env={**os.environ, "GOCACHE": str(ROOT / "out/go_cache"), **variables})
         return shlex.quote(str(output))
 
     def copy(self, name):
         return shutil.copytree(EXAMPLE, self.folder / name / "src")
+
+    def edited(self, name, edits):
+        """Builds the lab's example with edits, as a module fresh from `go mod init`."""
+        root = self.copy(name)
+        (root / "go.mod").unlink()
+        subprocess.run((GO, "mod", "init", MODULE), cwd=root, check=True, capture_output=True)
+        shutil.copy(KIT / "threads/testdata/variations.go.txt", root / "raft/variations.go")
+        for file, old, new in edits:
+            text = (root / file).read_text()
+            self.assertEqual(text.count(old), 1, old)
+            (root / file).write_text(text.replace(old, new))
+        return self.build(root / "lab")
 
     def assert_silent(self, subject, runs):
         result = switch_search.search(subject, f"--runs={runs}", f"--seed={SEED}")
@@ -87,7 +127,25 @@ class ThreadedGo(unittest.TestCase):
 
     def test_500_runs_are_silent_and_repeat_exactly(self):
         self.assert_repeats(self.adapter, 500)
-        self.assert_silent(self.lab, 100)
+        self.assert_repeats(self.lab, 500)
+
+    def test_500_runs_of_each_correct_variation_are_silent_and_repeat_exactly(self):
+        for name, edits in CORRECT.items():
+            with self.subTest(name):
+                self.assert_repeats(self.edited(name, edits), 500)
+
+    def test_a_wrong_index_is_found(self):
+        for key, edit in WRONG_INDEXES.items():
+            result = switch_search.search(self.edited(key, [edit]), "--runs=100", f"--seed={SEED}")
+            self.assertEqual(result.signature, f"applied_indexes_match: {key}")
+
+    def test_a_slow_reader_survives_minimization(self):
+        story = self.story(self.edited("batches", BATCHES), "--without=delays")
+        self.assertRegex(story, r"(?s)reader of the apply channel pauses.*continues")
+        self.assertRegex(story, r"InstallSnapshot reply \(Term \d+, Index \d+, Success true\)")
+
+    def test_a_go_in_the_module_cache_builds(self):
+        self.assert_silent(self.build(EXAMPLE / "lab", GOMODCACHE=str(GO.parents[1])), 5)
 
     def test_each_bug_is_found_within_a_cpu_minute(self):
         results = switch_search.search_each(

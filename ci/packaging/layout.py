@@ -28,6 +28,8 @@ RUNTIME = (
 NOT_RUNTIME = re.compile(r"(^|/)(tests|testdata|__pycache__)/|_test\.\w+$|"
                          r"BUILD\.bazel$")
 KITS = ROOT / "harness/subject/kits"  # Installed as SHARE/kits.
+ADAPTERS = ROOT / "harness/subject/adapters"  # These are installed in SHARE/adapters.
+RELEASED = ("etcd/*.go", "hashicorp/*.go", "libraft/*.c", "libraft/*.inc", "pysyncobj/*.py")
 # These keep their paths below SHARE/examples, as their #include lines expect.
 EXAMPLES = ("raft/example/CMakeLists.txt", "raft/example/*.cc", "raft/example/kv/*",
             "raft/example/sqlite/*", "harness/conformance/sqlite/*",
@@ -72,6 +74,8 @@ def install_runtime(share: pathlib.Path) -> None:
         if not NOT_RUNTIME.search(path.as_posix()):
             copy(ROOT / path, share / (ROOT / path).relative_to(KITS.parent),
                  0o755 if path.name == "build_subject" else 0o644)
+    for path in sources(tuple(f"{ADAPTERS.relative_to(ROOT)}/{one}" for one in RELEASED)):
+        copy(ROOT / path, share / (ROOT / path).relative_to(ADAPTERS.parent))
 
 
 def install_examples(folder: pathlib.Path) -> None:

@@ -102,6 +102,7 @@ raft::Result<void> ParseField(std::string_view word, Action& action) {
     return {};
   };
   if (name == "delay") return parse(action.delay);
+  if (name == "hold") return parse(action.hold);
   for (const NumberField& field : kFields) {
     if (field.name == name) return parse(action.*field.member);
   }
@@ -126,6 +127,7 @@ std::string Describe(const Action& action) {
     }
   }
   if (action.delay != 0) text += fmt::format(" delay={}", action.delay);
+  if (action.hold != 0) text += fmt::format(" hold={}", action.hold);
   return action.until_idle ? text + " until_idle" : text;
 }
 

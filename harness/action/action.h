@@ -113,6 +113,9 @@ struct Action {
   // Above 0, the receiver's thread that takes the mutex with this number during
   // the action is delayed. See Capability::kDelays.
   uint8_t delay = 0;
+  // The receiver's state machine applies nothing during so many of its inputs.
+  // See Capability::kSlowApply.
+  uint8_t hold = 0;
   raft::NodeId node = 0;  // Who it happens to; the sender of a message or link.
   raft::NodeId peer = 0;  // The receiver; whom a change is about.
   raft::MessageType type = raft::MessageType::kHup;

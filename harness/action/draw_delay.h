@@ -1,4 +1,5 @@
-// Draws the delays of threads, for a subject with Capability::kDelays.
+// Draws the delays of threads, for a subject with Capability::kDelays or
+// kSlowApply.
 #pragma once
 
 #include <array>
@@ -14,7 +15,9 @@ namespace harness {
 // search's generator, so a seed gives the same first actions with and without
 // delays.
 inline void DrawDelay(const World& world, Action& action) {
-  if (!world.can(Capability::kDelays)) return;
+  const bool delays = world.can(Capability::kDelays);
+  const bool holds = world.can(Capability::kSlowApply);
+  if (!delays && !holds) return;
   switch (action.verb) {
     case Verb::kDeliver:
     case Verb::kTick:
@@ -32,10 +35,17 @@ inline void DrawDelay(const World& world, Action& action) {
   constexpr auto kPercents = std::to_array<uint64_t>({0, 5, 20, 50});
   constexpr auto kLocks = std::to_array<uint8_t>({1, 2, 2, 2, 3, 3, 4, 6});
   const uint64_t seed = world.setup().jitter_seed;
-  const uint64_t percent = kPercents[Random(seed).Below(kPercents.size())];
+  Random of_run(seed);
+  const uint64_t percent = kPercents[of_run.Below(kPercents.size())];
   Random random(Random(seed + world.record.actions + 1).Next());
-  if (random.Below(100) < percent)
+  if (random.Below(100) < percent && delays)
     action.delay = kLocks[random.Below(kLocks.size())];
+  // A hold outlasts its action, so holds are rarer.
+  constexpr auto kHoldPercents = std::to_array<uint64_t>({0, 0, 3, 15});
+  constexpr auto kInputs = std::to_array<uint8_t>({2, 4, 8, 16});
+  if (holds &&
+      random.Below(100) < kHoldPercents[of_run.Below(kHoldPercents.size())])
+    action.hold = kInputs[random.Below(kInputs.size())];
 }
 
 }  // namespace harness

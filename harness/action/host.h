@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -50,6 +51,9 @@ class StallWatch {
   // Returns the Violation::key for a phase that ended with `symptom`.
   virtual std::string Key(std::string_view symptom) const = 0;
 };
+
+// The checks that have had nothing to judge, each with what it needs.
+using MissingInputs = std::map<std::string, std::string>;
 
 // Holds the state that belongs to no single node. Copies of a world share their
 // host until one of them applies an action. The defaults are the core's, whose
@@ -139,6 +143,14 @@ class Host {
   virtual bool HasEnded() const { return false; }
   // The checks that the settings switch off.
   virtual std::vector<std::string> unchecked() const { return {}; }
+  // Nothing if the backend itself provides the input of every check.
+  virtual std::optional<MissingInputs> missing_inputs() const {
+    return std::nullopt;
+  }
+  // How the sender describes a message that it has sent, or an empty string.
+  virtual std::string TextOf(const raft::Message& /*message*/) const {
+    return {};
+  }
 
   // The commands that any node has applied, in order.
   virtual std::span<const uint64_t> commands() const { return {}; }

@@ -7,7 +7,7 @@ from collections.abc import Collection
 from typing import Any
 
 from harness.campaign import falls
-from harness.campaign.coarse_keys import ANY_EXCEPTION
+from harness.campaign.coarse_keys import ANY_EXCEPTION, with_log
 from harness.campaign.fixes import Status
 from harness.campaign.keys.signatures_030 import upgraded
 
@@ -41,7 +41,7 @@ class Acknowledged:
 
 def aliases(record: dict[str, Any], stored: Records) -> list[str]:
     """The lines that acknowledge a violation."""
-    signatures = [record["signature"], *record.get("former", ())]
+    signatures = [record["signature"], with_log(record["signature"]), *record.get("former", ())]
     # Without the old store, nothing shows which exceptions an old line meant.
     if record["signature"].startswith(ANY_EXCEPTION) and not any(
             ANY_EXCEPTION in (one["signature"], *one.get("former", ())) for one in stored.values()):

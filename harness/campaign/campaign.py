@@ -229,6 +229,7 @@ class Campaign:
             seen=seen, first=saw_first, fell=names,
             milestones=outcome.milestones, could=outcome.could,
             backend=ended.engine.backend or outcome.backend, ignored=list(outcome.ignored),
+            missing_inputs=outcome.missing_inputs,
             committed=outcome.committed, undecided=outcome.undecided,
             incomplete=list(outcome.incomplete), idle=outcome.idle,
             ineffective=outcome.ineffective, doubt=outcome.doubt, ended=runs_ended,
@@ -243,7 +244,7 @@ class Campaign:
             self.done[what] += getattr(outcome, what)
         if outcome.died:
             self.failed.setdefault(
-                names[0] if names else ended.engine.name,
+                names[0] if names and outcome.falls[0].kind != "schedule" else ended.engine.name,
                 f"engine {ended.engine.name} failed: {outcome.died}")
         self.watch.slice(self, ended, outcome)
         shutil.rmtree(ended.folder, ignore_errors=True)

@@ -19,8 +19,24 @@ SYMPTOM_ONLY = re.compile(r"progress: \w+")
 OF_SEVERAL_SYMPTOMS = (
     "progress: no_leader.leaders_change",
     "progress: member_behind.not_replicated.",
+    "progress: member_behind.lacks_commands.",
     "progress: leader_behind.not_committed",
 )
+# Up to release 0.7.0, a subject without `log` had the signatures of one with it.
+# harness/backends/subject/rules.cc has the same table.
+WITH_LOG = {
+    "progress: member_behind.lacks_commands.": "progress: member_behind.not_replicated.",
+    "progress: write_unanswered.never_applied": "progress: write_unanswered.not_appended",
+    "progress: read_unanswered.has_leader": "progress: read_unanswered.all_committed",
+}
+
+
+def with_log(signature: str) -> str:
+    """The signature that release 0.7.0 gave to the same violation."""
+    for now, before in WITH_LOG.items():
+        if signature.startswith(now):
+            return before + signature.removeprefix(now)
+    return signature
 
 
 def split_off(record: Record, violation: Record) -> Record:
@@ -77,18 +93,23 @@ def refine(store: Store, program: Program, say: Callable[[str], None]) -> None:
             prefixes = (f"{ANY_EXCEPTION} in ",)
         elif store.subject() and SYMPTOM_ONLY.fullmatch(signature):
             prefixes = (upgraded(signature + "."), *OF_SEVERAL_SYMPTOMS)
+        elif store.subject():
+            prefixes = tuple(now for now, before in WITH_LOG.items() if signature.startswith(before))
         if prefixes and (names := refine_one(store, program, name, record, prefixes)):
             say(f"{name} is now {' and '.join(names)}")
 
 
 def adopt(store: Store, signature: str, evidence: str) -> None:
-    """Gives a new signature to the old exception of the same method, if no replay could."""
-    path = store.path / f"falls/{falls.name_of(ANY_EXCEPTION)}.json"
-    if not signature.startswith(f"{ANY_EXCEPTION} in "):
+    """Gives a new signature to an old stall, or to the old exception of the same method,
+    if no replay could."""
+    before, method = with_log(signature), ""
+    if signature.startswith(f"{ANY_EXCEPTION} in "):
+        before, method = ANY_EXCEPTION, "".join(evidence.partition(" throws ")[:2])
+    if before == signature:
         return
+    path = store.path / f"falls/{falls.name_of(before)}.json"
     with store.locked():
         old = store.read(path)
-        method = "".join(evidence.partition(" throws ")[:2])
         if (old and falls.state(old) != falls.FIXED
                 and falls.sample(old)["evidence"].startswith(method)):
             migrate_one(path, moved(old, signature), store.read)

@@ -46,6 +46,9 @@ def add(backends: Record, name: str, more: Record) -> None:
     add_counts(total["milestones"], more["milestones"])
     add_could(total["could"], more["could"])
     total["ignored"] = sorted({*total["ignored"], *more.get("ignored", ())})
+    if (missing := more.get("missing_inputs")) is not None:
+        total["missing_inputs"] = {check: need for check, need in missing.items()
+                                   if check in total.get("missing_inputs", missing)}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -107,12 +110,14 @@ class LeftOut:
         by_backend = {name: {
             "not_reached": [gap.goal for gap in self.gaps
                             if gap.backend == name],
-            "ignored": backend["ignored"]}
+            "ignored": sorted({*backend["ignored"], *backend.get("missing_inputs", ())})}
             for name, backend in sorted(self.backends.items())}
         return {
             **{key: sorted({item for row in by_backend.values()
                             for item in row[key]}, key=goal_order)
                for key in ("not_reached", "ignored")},
+            "missing_inputs": {check: need for backend in self.backends.values()
+                               for check, need in backend.get("missing_inputs", {}).items()},
             "incomplete_models": sorted(self.models),
             "incomplete_fuzz_targets": self.fuzzers,
             "engines_cut_short": sorted(self.cut_short),
@@ -124,6 +129,7 @@ class LeftOut:
 def lists(facts: Record) -> list[tuple[str, list[str]]]:
     """The non-empty lists of `LeftOut.facts`, each with its title."""
     backends = facts["left_out_by_backend"].items()
+    needs = facts["missing_inputs"]
     engines = facts["engines_not_run"]
     fuzzers = [name for name in engines if name.endswith("_fuzz")]
     if len(fuzzers) > 3:
@@ -132,8 +138,10 @@ def lists(facts: Record) -> list[tuple[str, list[str]]]:
     titled = [
         *((f"{NOT_REACHED} ({name})", row["not_reached"])
           for name, row in backends),
-        *((f"Ignored or not checked ({name})", row["ignored"])
+        *((f"Ignored or not checked ({name})", [one for one in row["ignored"] if one not in needs])
           for name, row in backends),
+        *((f"Checks that need {need}", [check for check in needs if needs[check] == need])
+          for need in sorted(set(needs.values()))),
         ("Incomplete models", facts["incomplete_models"]),
         ("Incomplete fuzz targets (no new run)", facts["incomplete_fuzz_targets"]),
         ("Settings that an engine cannot use", facts["unused_settings"]),

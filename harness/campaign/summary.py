@@ -38,8 +38,10 @@ def done(run):
     for kind, names in work.kinds_of(run["engines"]).items():
         yield engine(kind, work.total_of(run["engines"][name] for name in names))
     times = run["milestones"].get
-    yield (f"{times('leader elected', 0):,} elections, {run['committed']:,} "
-           f"entries committed, {times('write acknowledged', 0):,} writes, "
+    # A subject need not report its commit index.
+    committed = f"{run['committed']:,} entries committed, " if run["committed"] else ""
+    yield (f"{times('leader elected', 0):,} elections, {committed}"
+           f"{times('write acknowledged', 0):,} writes, "
            f"{times('read answered', 0):,} reads, "
            f"{times('node crashed', 0):,} crashes")
     yield work.checks(total)

@@ -138,9 +138,14 @@ std::string Summary(const CampaignReport& report) {
   const auto count = [&report](Milestone milestone) {
     return report.result.milestones.Count(milestone);
   };
+  // A subject need not report its commit index.
+  const uint64_t committed = report.result.committed;
   return fmt::format(
-      "{} elections, {} entries committed, {} writes, {} reads, {} crashes\n",
-      count(Milestone::kLeaderElected), report.result.committed,
+      "{} elections, {}{} writes, {} reads, {} crashes\n",
+      count(Milestone::kLeaderElected),
+      report.subject && committed == 0
+          ? ""
+          : fmt::format("{} entries committed, ", committed),
       count(Milestone::kWriteAcknowledged), count(Milestone::kReadAnswered),
       count(Milestone::kCrashed));
 }

@@ -48,9 +48,10 @@ size_t Rename(const World& world, Renaming how, Action& action) {
     if (how == Renaming::kNewest || nearer || !other.has_value()) other = name;
   }
   if (how != Renaming::kNone && other.has_value()) {
-    const uint8_t delay = action.delay;
+    const Action before = action;
     action = Action::About(action.verb, *other);
-    action.delay = delay;
+    action.delay = before.delay;
+    action.hold = before.hold;
   }
   return choice;
 }

@@ -64,6 +64,7 @@ std::string ActionLine(const Action& action, const Trace& trace) {
   add("key", action.key);
   add("option", action.option);
   add("delay", action.delay);
+  add("hold", action.hold);
   if (action.until_idle) text += " until_idle: true";
   return text + LineEnd(DecodeOption(action, trace.setup));
 }

@@ -219,6 +219,7 @@ ShownMessage Flights::Show(const World& world, const raft::Message& message,
   }
   if (message.snapshot != nullptr) shown.snapshot = message.snapshot->index;
   if (frames_.can(Capability::kLabels)) shown.last = message.reject_hint;
+  shown.text = HostOf(world).TextOf(message);
   return shown;
 }
 

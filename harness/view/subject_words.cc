@@ -213,6 +213,7 @@ std::string SubjectOpening(const Frames& frames, uint64_t number) {
 }
 
 std::string SubjectPhrase(const ShownMessage& message, const Frames& frames) {
+  if (!message.text.empty()) return message.text;
   const std::string_view kind =
       IsUnlabelled(message, frames) ? "message" : KindWords(message);
   std::vector<std::string> labels;
@@ -236,7 +237,11 @@ std::string SubjectPhrase(const ShownMessage& message, const Frames& frames) {
 }
 
 std::string SubjectLabel(const ShownMessage& message, const Frames& frames) {
-  if (IsUnlabelled(message, frames)) return "message";
+  if (IsUnlabelled(message, frames)) {
+    return message.text.empty()
+               ? "message"
+               : message.text.substr(0, message.text.find(" ("));
+  }
   std::string text(raft::Name(message.type).substr(3));
   const bool is_request = message.type == raft::MessageType::kVote ||
                           message.type == raft::MessageType::kPreVote;

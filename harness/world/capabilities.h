@@ -24,6 +24,7 @@ enum class Capability : uint8_t {
   kShutdown,
   kDelays,
   kStacks,
+  kSlowApply,
   kCrash,
   kDuplicate,
 
@@ -60,8 +61,8 @@ enum class Capability : uint8_t {
 // In the order of Capability.
 inline constexpr auto kCapabilityNames = std::to_array<std::string_view>(
     {"log", "disk", "read", "compact", "change", "learners", "transfer",
-     "storage_errors", "lost_calls", "shutdown", "delays", "stacks", "crash",
-     "duplicate"});
+     "storage_errors", "lost_calls", "shutdown", "delays", "stacks",
+     "slow_apply", "crash", "duplicate"});
 
 class Capabilities {
  public:

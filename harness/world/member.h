@@ -67,6 +67,8 @@ class Member {
 
   // The commands that it has applied. Empty with Capability::kAppliedIndex.
   virtual std::span<const uint64_t> commands() const { return {}; }
+  // How many of those it has shown to know as committed, by applying the last.
+  virtual uint64_t known_committed() const { return 0; }
 
   // Identifies the output that waits for the action `sync`. Null: none does.
   virtual const void* held_output() const { return nullptr; }

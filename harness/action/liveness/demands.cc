@@ -36,6 +36,19 @@ uint64_t Applied(const Rounds& rounds, raft::NodeId id) {
              : world.member(id).commands().size();
 }
 
+// The first of the leader's initial voters that has applied less, or kNone.
+raft::NodeId VoterBelow(const Rounds& rounds, uint64_t applied) {
+  const World& world = rounds.world();
+  for (const raft::NodeId id :
+       world.member(rounds.Leader()).membership().voters) {
+    if (id <= world.setup().nodes && IsHealthy(rounds, id) &&
+        Applied(rounds, id) < applied) {
+      return id;
+    }
+  }
+  return raft::kNone;
+}
+
 // What every member is to apply, in the unit of Applied.
 uint64_t ToApply(const Rounds& rounds) {
   return rounds.world().can(Capability::kAppliedIndex)
@@ -161,15 +174,15 @@ std::vector<raft::NodeId> MembersOf(const raft::ConfState& members) {
 }
 
 raft::NodeId LaggingVoter(const Rounds& rounds) {
-  const raft::NodeId leader = rounds.Leader();
+  return VoterBelow(rounds, Applied(rounds, rounds.Leader()));
+}
+
+bool LagsOnlyBehindASnapshot(const Rounds& rounds) {
   const World& world = rounds.world();
-  for (const raft::NodeId id : world.member(leader).membership().voters) {
-    if (id <= world.setup().nodes && IsHealthy(rounds, id) &&
-        Applied(rounds, id) < Applied(rounds, leader)) {
-      return id;
-    }
-  }
-  return raft::kNone;
+  const raft::NodeId leader = rounds.Leader();
+  return leader != raft::kNone && !world.can(Capability::kAppliedIndex) &&
+         VoterBelow(rounds, world.member(leader).known_committed()) ==
+             raft::kNone;
 }
 
 Reason MissingCatchUp(const Rounds& rounds) {

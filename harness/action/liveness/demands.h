@@ -24,6 +24,10 @@ invariants::Reason Missing(const Rounds& rounds);
 
 // The demand of quiet rounds: a leader, and no lagging voter.
 invariants::Reason MissingCatchUp(const Rounds& rounds);
+// True if that demand is unmet only for commands that a subject's leader has
+// from a snapshot. Its commit index may have restarted at 0, and then need not
+// advance before the next write (Raft paper, figure 2).
+bool LagsOnlyBehindASnapshot(const Rounds& rounds);
 // The first of the initial voters that has applied less than the leader, or
 // kNone. Later members may need a new snapshot. REQUIRES: there is a leader.
 raft::NodeId LaggingVoter(const Rounds& rounds);

@@ -138,6 +138,7 @@ invariants::Reason Demand(Rounds& rounds, const SettleOption& option,
     rounds.set_quiet(true);
     rounds.Drain();  // What was in flight may depose the leader.
     unmet = Await(rounds, bound, [&] { return MissingCatchUp(rounds); });
+    if (!rounds.over() && LagsOnlyBehindASnapshot(rounds)) unmet = {};
     rounds.set_quiet(false);
   }
   if (goes_on()) unmet = Await(rounds, bound, [&] { return Missing(rounds); });

@@ -153,7 +153,7 @@ const NamedAction* ActionTable::Find(const Action& action) const {
     return one.verb == action.verb &&
            (!one.option || *one.option == row_option(action));
   });
-  if (row == rows.end() || action.delay != 0 ||
+  if (row == rows.end() || action.delay != 0 || action.hold != 0 ||
       action.type != raft::MessageType::kHup) {
     return nullptr;
   }

@@ -143,6 +143,24 @@ std::vector<std::string> SubjectDoer::unchecked() const {
   return {std::string(kAppliedAtMostOnce)};
 }
 
+std::optional<MissingInputs> SubjectDoer::missing_inputs() const {
+  return backend_->seen().Missing(*rules_);
+}
+
+std::string SubjectDoer::TextOf(const raft::Message& message) const {
+  for (size_t i = cursor_.length; i-- > 0;) {
+    const Exchange& exchange = (*cursor_.history)[i];
+    if (exchange.request.node != message.from) continue;
+    for (const Event& event : exchange.reply->events) {
+      if (event.kind == Event::Kind::kSend && event.to == message.to &&
+          event.data == message.context) {
+        return event.text;
+      }
+    }
+  }
+  return {};
+}
+
 Mechanisms SubjectDoer::mechanisms(const World& world) const {
   Mechanisms own = has::kCauses | ShownMechanisms(*cursor_.history);
   if (!world.can(Capability::kLearners)) own &= ~has::kLearners;
@@ -221,6 +239,7 @@ bool SubjectDoer::SendCall(World& world, const Action& action,
   const uint64_t number =
       world.TouchAs<Guest>(action.node).CountCall() * 100 + action.node;
   ledger_.Called(number, command, reads);
+  if (!reads) indexes_.Called(number, command);
   return Ask(world, {.kind = reads ? Kind::kRead : Kind::kCall,
                      .node = action.node,
                      .call = number,
@@ -299,6 +318,7 @@ bool SubjectDoer::DoSync(World& world, raft::NodeId id) {
 void SubjectDoer::Start(World& world, raft::NodeId id) {
   Guest& guest = world.TouchAs<Guest>(id);
   const uint64_t seed = StartSeed(world.setup(), id, guest.CountStart());
+  indexes_.Started(id);
   Ask(world, {.kind = Kind::kStart,
               .node = id,
               .seed = seed,

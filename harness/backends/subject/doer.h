@@ -20,6 +20,7 @@
 #include "harness/backends/subject/rules.h"
 #include "harness/backends/subject/subject_backend.h"
 #include "harness/world/world.h"
+#include "invariants/applied_indexes.h"
 #include "invariants/command_ledger.h"
 #include "invariants/view.h"
 #include "raft/example/kv/store.h"
@@ -46,6 +47,8 @@ class SubjectDoer final : public Host {
   std::span<const uint64_t> commands() const override { return ledger_.list(); }
   void AddStateTo(raft::Fingerprint& hash) const override;
   std::vector<std::string> unchecked() const override;
+  std::optional<MissingInputs> missing_inputs() const override;
+  std::string TextOf(const raft::Message& message) const override;
   // The stacks of the node's threads. REQUIRES: the node is up.
   std::vector<std::string> Pending(raft::NodeId id) const override;
 
@@ -81,6 +84,7 @@ class SubjectDoer final : public Host {
   void Release(World& world, raft::NodeId id, bool stop_at_sync);
   void Play(World& world, Guest& guest, const Event& event);
   void Sent(World& world, raft::NodeId from, const Event& event);
+  void Apply(World& world, Guest& guest, const Event& event);
   void Append(World& world, Guest& guest, uint64_t command);
   void Answer(World& world, raft::NodeId id, const Event& event);
   void Report(World& world, std::optional<invariants::Violation> violation);
@@ -97,6 +101,7 @@ class SubjectDoer final : public Host {
   Cursor cursor_;
   bool holds_events_;  // Syncs and flushes wait for the action `sync`.
   invariants::CommandLedger ledger_;
+  invariants::AppliedIndexes indexes_;
   ResumedTerm resumed_term_;
   EntryHolders holders_;
   GoalCounter goals_;

@@ -137,6 +137,7 @@ void Guest::GoDown(bool with_log) {
   up_ = false;
   view_ = {};
   list_.clear();
+  known_committed_ = 0;
   peers_.clear();
   FindWork();
 }

@@ -94,6 +94,9 @@ class Guest final : public Member {
   const RecordDisk& disk() const { return disk_; }
   std::vector<uint64_t>& list() { return list_; }
   std::span<const uint64_t> commands() const override { return list_; }
+  // The list's last command came from an `apply`, not from a snapshot.
+  void NoteApply() { known_committed_ = list_.size(); }
+  uint64_t known_committed() const override { return known_committed_; }
   // The log as last reported, also while the node is down.
   std::span<const LogEntry> log() const { return log_; }
   raft::Index first_index() const { return first_; }
@@ -148,6 +151,7 @@ class Guest final : public Member {
   bool reports_voters_ = false;
   std::vector<PeerProgress> peers_;
   std::vector<uint64_t> list_;
+  uint64_t known_committed_ = 0;
   RecordDisk disk_;
   std::shared_ptr<const Reply> held_;
   size_t next_event_ = 0;

@@ -67,8 +67,9 @@ void SubjectDoer::AskOnce(World& world, Request request) {
   const bool starts = request.kind == Request::Kind::kStart;
   // A node takes new input only after its sync has completed.
   Release(world, id, /*stop_at_sync=*/false);
-  if (rules_->Can(Capability::kDelays) && TakesDelay(request.kind)) {
-    request.delay = action_.delay;
+  if (TakesDelay(request.kind)) {
+    if (rules_->Can(Capability::kDelays)) request.delay = action_.delay;
+    if (rules_->Can(Capability::kSlowApply)) request.hold = action_.hold;
   }
   goals_.Requested(world, request, action_);
   std::shared_ptr<const Reply> reply = Send(world, std::move(request));
@@ -88,6 +89,10 @@ void SubjectDoer::AskOnce(World& world, Request request) {
       holds_events_ && !starts && !shuts_down && !EndsNode(*reply);
   if (rules_->checks_quorums() && reply->status && !EndsNode(*reply)) {
     holders_.Reported(id, *reply->status, world.ghost);
+  }
+  for (const auto& [call, index] : reply->accepted) {
+    Report(world,
+           indexes_.Accepted(call, ledger_.FindCall(call)->command, index));
   }
   guest.Receive(std::move(reply));
   Release(world, id, stop_at_sync);
@@ -114,6 +119,7 @@ std::shared_ptr<const Reply> SubjectDoer::Send(World& world, Request request) {
     return nullptr;
   }
   if (reply != nullptr && id != raft::kNone) {
+    backend_->seen().Add(*reply);
     const Guest& guest = GuestOf(world, id);
     const std::string problem = Problem(
         *reply, {.rules = *rules_,
@@ -179,10 +185,11 @@ void SubjectDoer::Play(World& world, Guest& guest, const Event& event) {
     case Event::Kind::kSend:
       return Sent(world, id, event);
     case Event::Kind::kApply:
-      return Append(world, guest, event.command);
+      return Apply(world, guest, event);
     case Event::Kind::kRestore: {
       const size_t before = guest.list().size();
       guest.list().clear();
+      indexes_.Restored(id, event.log_index);
       for (const uint64_t one : event.commands) Append(world, guest, one);
       return Report(world, invariants::ListsNeverShrink(id, before,
                                                         event.commands.size()));
@@ -192,6 +199,7 @@ void SubjectDoer::Play(World& world, Guest& guest, const Event& event) {
     case Event::Kind::kRefuse:
       notes_.push_back(fmt::format("Node {} refuses command {}.", id,
                                    ledger_.FindCall(event.call)->command));
+      indexes_.Refused(event.call, ledger_.FindCall(event.call)->command);
       return Report(world, ledger_.Refused(id, event.call));
     case Event::Kind::kPanic:
       return Report(world,
@@ -239,6 +247,13 @@ void SubjectDoer::Sent(World& world, raft::NodeId from, const Event& event) {
   }
 }
 
+void SubjectDoer::Apply(World& world, Guest& guest, const Event& event) {
+  Append(world, guest, event.command);
+  guest.NoteApply();
+  Report(world, indexes_.Applied(guest.id(), event.command, event.log_index,
+                                 event.skipped));
+}
+
 void SubjectDoer::Append(World& world, Guest& guest, uint64_t command) {
   guest.list().push_back(command);
   const uint64_t position = guest.list().size();
@@ -260,6 +275,7 @@ void SubjectDoer::Append(World& world, Guest& guest, uint64_t command) {
 void SubjectDoer::Answer(World& world, raft::NodeId id, const Event& event) {
   Report(world, ledger_.Answered(id, event.call, event.position));
   const invariants::CommandLedger::Call& call = *ledger_.FindCall(event.call);
+  if (call.is_read) backend_->seen().AddAnsweredRead();
   HistoryEvent& operation = *OperationOf(world, call.command);
   const Call* open = world.clients.OpenCall(operation.client);
   if (open == nullptr || open->command.sequence != operation.sequence ||

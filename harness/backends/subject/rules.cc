@@ -93,6 +93,23 @@ std::string CurrentStallSignature(const std::string& name) {
   return voters_differ ? "progress: no_leader.voters_differ" : name;
 }
 
+// Up to release 0.7.0, a subject without `log` had the signatures of one with
+// it. harness/campaign/coarse_keys.py has the same table.
+std::string SignatureWithoutLog(const std::string& name) {
+  constexpr std::pair<std::string_view, std::string_view> kRenamed[] = {
+      {"progress: member_behind.not_replicated.",
+       "progress: member_behind.lacks_commands."},
+      {"progress: write_unanswered.not_appended",
+       "progress: write_unanswered.never_applied"},
+      {"progress: read_unanswered.all_committed",
+       "progress: read_unanswered.has_leader"}};
+  for (const auto& [before, now] : kRenamed) {
+    if (name.starts_with(before))
+      return std::string(now) + name.substr(before.size());
+  }
+  return name;
+}
+
 }  // namespace
 
 Rules::Rules(const Hello& hello, const SubjectSettings& settings)
@@ -116,6 +133,8 @@ Rules::Rules(const Hello& hello, const SubjectSettings& settings)
       can_.Set(static_cast<Capability>(i), false);
     }
   }
+  if (!Can(kLog))
+    std::ranges::transform(unchecked_, unchecked_.begin(), SignatureWithoutLog);
   can_.Set(kOwnFaults, Can(kStorageErrors));
   can_.Set(kIndependentNodes,
            !Can(kConnections) && !Can(kLostCalls) && Checks(kMissingEntry));
@@ -124,6 +143,7 @@ Rules::Rules(const Hello& hello, const SubjectSettings& settings)
       unchecked_.emplace_back(invariant.name);
     }
   }
+  unwanted_ = unchecked_;
   checks_repeats_ = hello.applies == Applies::kAtMostOnce &&
                     !settings.older_checks && Checks(kAppliedAtMostOnce);
   checks_quorums_ =
@@ -139,6 +159,7 @@ Rules::Rules(const Hello& hello, const SubjectSettings& settings)
     const bool wanted =
         (invariant.level == Level::kProtocol && !settings.black_box) ||
         Lists(settings.with, invariant.name);
+    if (!wanted) unwanted_.emplace_back(invariant.name);
     if (wanted && can_judge && Checks(invariant.name)) {
       step_invariants_.push_back(&invariant);
     } else {
@@ -149,6 +170,10 @@ Rules::Rules(const Hello& hello, const SubjectSettings& settings)
 
 bool Rules::Checks(std::string_view invariant) const {
   return !Lists(unchecked_, invariant);
+}
+
+bool Rules::Wants(std::string_view invariant) const {
+  return !Lists(unwanted_, invariant);
 }
 
 bool AppliesToSubject(const SetupField& field) {

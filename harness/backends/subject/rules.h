@@ -43,7 +43,9 @@ class Rules {
   // Also takes a signature. True for a name that is in no table: a subject's
   // own invariant.
   bool Checks(std::string_view invariant) const;
-  // The same for applied_at_most_once, commits_have_a_quorum and
+  // The user's settings select it, whether or not the subject allows that.
+  bool Wants(std::string_view invariant) const;
+  // Checks, for applied_at_most_once, commits_have_a_quorum and
   // elections_have_a_quorum.
   bool checks_repeats() const { return checks_repeats_; }
   bool checks_quorums() const { return checks_quorums_; }
@@ -62,6 +64,7 @@ class Rules {
   Capabilities offered_;
   Capabilities can_;
   std::vector<std::string> unchecked_;
+  std::vector<std::string> unwanted_;
   std::vector<std::string> followed_;
   std::vector<const invariants::Invariant*> step_invariants_;
   bool older_checks_;

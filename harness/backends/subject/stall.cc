@@ -126,6 +126,7 @@ std::string Stall::Key(std::string_view symptom) const {
   // The symptom then depends on which calls are open.
   if (commit < leader.last_index()) return Uncommitted();
   if (symptom == "write_unanswered") return with(Write());
+  if (!world_.can(Capability::kLog)) return with("has_leader");
   const bool own = commit == 0 || leader.TermAt(commit) == leader.View().term;
   return with(own ? "all_committed" : "no_commit_in_term");
 }
@@ -186,6 +187,7 @@ std::string Stall::Write() const {
       CommandNumber(client, world_.clients.OpenCall(client)->command.sequence);
   const Guest& leader = GuestOf(world_, rounds_.Leader());
   if (std::ranges::find(list, command) != list.end()) return "applied";
+  if (!world_.can(Capability::kLog)) return "never_applied";
   const bool appended =
       std::ranges::find(leader.log(), static_cast<int64_t>(command),
                         &LogEntry::command) != leader.log().end();
@@ -201,7 +203,8 @@ std::string Stall::Member(raft::NodeId id) const {
     return member.View().term < leader.View().term ? "lower_term"
                                                    : "higher_term";
   }
-  // Without the capability `log`, the commit index is always 0.
+  if (!world_.can(Capability::kLog))
+    return fmt::format("lacks_commands.{}", Exchange(member.id()));
   if (commit == 0 || !HasEntry(member, leader, commit)) {
     return fmt::format("not_replicated.{}", Exchange(member.id()));
   }

@@ -13,6 +13,7 @@
 #include "harness/action/backend/table.h"
 #include "harness/backends/subject/guest.h"
 #include "harness/backends/subject/rules.h"
+#include "harness/backends/subject/seen_inputs.h"
 #include "harness/world/world.h"
 
 namespace harness::subject {
@@ -42,6 +43,8 @@ class SubjectBackend final
       std::unique_ptr<Subject> subject);
 
   const Hello& hello() const { return hello_; }
+  // Of all runs on this backend.
+  SeenInputs& seen() { return seen_; }
   Capabilities capabilities(const SubjectSettings& settings) const override {
     return Rules(hello_, settings).capabilities();
   }
@@ -108,6 +111,7 @@ class SubjectBackend final
 
   std::unique_ptr<Subject> subject_;
   Hello hello_;
+  SeenInputs seen_;
   std::shared_ptr<const History> latest_ = std::make_shared<History>();
   Interceptor interceptor_;
   // The history that the subject is in, if any. For each node id, `received_`

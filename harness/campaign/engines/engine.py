@@ -86,6 +86,8 @@ class Outcome:
     milestones: dict = dataclasses.field(default_factory=dict)
     could: dict = dataclasses.field(default_factory=dict)
     ignored: list = ()  # Invariants and signatures that were not checked.
+    # What each check needs that had no input. None: no run reported that.
+    missing_inputs: dict | None = None
     incomplete: list = ()  # Models whose search was given up, and why.
     looked: int = 0     # Runs that looked at what they saw:
     seen: dict = dataclasses.field(default_factory=dict)
@@ -122,7 +124,10 @@ class Outcome:
                             if record["ended_by_itself"] else
                             is_bounded or record["reason"] == INTERRUPTED)
             self.doubt = "" if is_explained else record["reason"]
-        self.ignored = [*report.get("ignored", ()),
+        # Another slice may provide the input.
+        self.missing_inputs = None if self.idle else report.get("missing_inputs")
+        self.ignored = [*(name for name in report.get("ignored", ())
+                          if name not in report.get("missing_inputs", ())),
                         *(f"--without {name}" for name in report.get("without", ()))]
         return self
 

@@ -139,6 +139,8 @@ class SubjectTest(CampaignCase):
         self.assertIn("Coverage goals not reached (subject):", output)
         view = self.report()
         self.assertTrue(view["not_reached"])
+        self.assertRegex(output, "Checks that need a `restore` event:\\s+lists_never_shrink")
+        self.assertIn("lists_never_shrink", view["ignored"])
         for ignored in ("--without crash", "log_matching", signature):
             self.assertIn(ignored, view["ignored"])
             self.assertIn(ignored, output.partition("Ignored or not checked")[2])
@@ -384,6 +386,27 @@ class SignatureTest(CampaignCase):
             self.assertIn("no_leader.",
                           self.campaign(0, "trace", name, *SUBJECT))
             self.campaign(0, "merge", "copy")
+
+    def test_a_stall_of_070_without_a_log_stays_known(self):
+        now, before = (f"progress: write_unanswered.{key}" for key in ("never_applied", "not_appended"))
+        self.edit(ADAPTER, 'can=["log", "disk"]', 'can=["disk"]')
+        self.edit(ADAPTER, "if not self.raft.propose(", "if False and self.raft.propose(")
+        self.search(1, nodes="1", store="new")
+        new = Store(self.work / "new")
+        (name, record), = new.falls().items()
+        for traces in new.exhibits(name), ():
+            shutil.rmtree(self.work / "store", ignore_errors=True)
+            old = Store(self.work / "store")
+            subject.claim(old, "tinyraft")
+            old.add_fall(dict(record, signature=before))
+            for path in traces:
+                old.copy_exhibit(falls.name_of(before), path, path.read_bytes())
+            self.search(0, nodes="1")
+            self.assertEqual(self.states(), {now: "known"})
+        for line in before, falls.name_of(before):
+            (self.work / "list").write_text(line)
+            self.campaign(0, *SUBJECT, *SHORT, "--runs=1", "--nodes=1", "--seed=1",
+                          "--acknowledged=list", store=f"fresh{len(line)}")
 
     def test_a_fixed_violation_of_040_can_be_a_regression(self):
         self.store_of_040()

@@ -80,6 +80,27 @@ class LivenessTest(SubjectCase):
             self.signature(command, self.script(*lag, QUIET, nodes=3)), key)
         self.assertIn(key, self.found(command, 80, "--until-violation"))
 
+    def test_a_leader_need_not_pass_on_its_snapshot_before_a_write(self):
+        def apply(*commands):
+            return [{"is": "apply", "command": one} for one in commands]
+
+        tell = {"is": "send", "to": 2, "data": "", "kind": "append"}
+        answers = [{"is": "answer", "call": "$call", "position": one} for one in (1, 2)]
+        trace = self.script("PROPOSE node: 1 client: 1", "CRASH node: 1", "RESTART node: 1",
+                            QUIET, nodes=2, clients=1)
+        for recovery, expected in (
+            ([{"is": "restore", "commands": [101]}], ""),
+            (apply(101), "progress: member_behind.lacks_commands.leader_silent"),
+        ):
+            rules = {
+                "start 1": [status("leader"), status("leader", 2) | events(*recovery)],
+                "tick 1": [status("leader", 2)], "start 2": [status(term=2)],
+                "tick 2": [status(term=2)], "deliver": [status(term=2) | events(*apply(101, 201))],
+                "call": [status("leader") | events(*apply(101), answers[0]),
+                         status("leader", 2) | events(*apply(201), answers[1], tell)],
+            }
+            self.assertEqual(self.signature(fake(rules), trace), expected)
+
     def test_a_transfer_is_demanded_only_with_the_capability(self):
         answer = {"is": "answer", "call": "$call", "position": 1}
         apply = {"is": "apply", "command": 101}

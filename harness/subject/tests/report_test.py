@@ -74,6 +74,23 @@ class ExplanationTest(SubjectCase):
             r"to node 1\. Node 1 refuses command 101\.$",
         )
 
+    def test_a_message_has_the_words_of_its_sender(self):
+        sends = events({"is": "send", "to": 2, "data": "x", "text": "Snapshot reply (Term 7)"})
+        rules = {"start": [status()], "tick": [status() | sends], "deliver": [status()]}
+        step = self.last_step(rules, "TICK node: 1", 'DELIVER node: 1 peer: 2 type: "MsgProp"')
+        self.assertIn("Snapshot reply (Term 7)", step)
+
+    def test_a_leader_may_keep_entries_behind_another_snapshot(self):
+        rules = {"start": [status("leader", 2, log=[[1, 0]] * 3)],
+                 "tick": [status("leader", 2, **{"first": 2, "from": 4, "before": 2})]}
+        trace = self.script("TICK node: 1")
+        self.assertEqual(self.signature(fake(rules, can=["log"]), trace, "--level=black-box"), "")
+
+    def test_a_hold_needs_the_capability(self):
+        trace = self.script("TICK node: 1 hold: 4")
+        for can, expected in (["slow_apply"], 4), ([], None):
+            self.assertEqual(self.requests(fake({}, can=can), trace)[-1].get("hold"), expected)
+
     def test_a_restart_names_what_the_node_lost(self):
         voted = status(term=3, vote=2)
         for restarted, ending in (

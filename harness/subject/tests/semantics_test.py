@@ -124,10 +124,10 @@ class InvariantTest(SubjectCase):
     def test_progress(self):
         follower = {"start": [status()], "tick": [status()]}
         self.caught("progress: no_leader.no_candidate", follower, "SETTLE")
-        unanswered = "progress: write_unanswered.not_appended"
+        unanswered = "progress: write_unanswered.never_applied"
         self.caught(unanswered, {"call": [{}]}, "SETTLE")
         behind = {"start 2": [status()], "tick 2": [status()]}
-        signature = "progress: member_behind.not_replicated.leader_silent"
+        signature = "progress: member_behind.lacks_commands.leader_silent"
         self.caught(signature, behind, "SETTLE", nodes=2)
 
     def test_a_storm_is_explained_by_the_repeating_messages(self):
@@ -308,7 +308,7 @@ class OptionTest(SubjectCase):
         report = json.loads(done.stdout)
         self.assertEqual(report["options"]["mode"], ["slow", "fast"])
         levels = [row["level"] for row in report["invariants"]]
-        self.assertEqual(sorted(levels), ["black-box"] * 9 + ["protocol"] * 14)
+        self.assertEqual(sorted(levels), ["black-box"] * 10 + ["protocol"] * 14)
 
     def test_hello_may_have_a_version(self):
         for version, name, implementation in (

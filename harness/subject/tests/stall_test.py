@@ -98,6 +98,19 @@ class StallTest(SubjectCase):
             rules["call"] = [{**leader, **ACKNOWLEDGE}]
             self.assert_key(f"member_behind.{key}", rules)
 
+    def test_without_a_log_the_signatures_of_release_070_still_ignore(self):
+        behind = {"start 2": [status()], "tick 2": [status()]}
+        for now, before, rules, actions in (
+            ("write_unanswered.never_applied", "write_unanswered.not_appended", {"call": [{}]}, ()),
+            ("read_unanswered.has_leader", "read_unanswered.all_committed", {"call": [{}]},
+             ("READ node: 1 client: 1",)),
+            ("member_behind.lacks_commands.leader_silent",
+             "member_behind.not_replicated.leader_silent", {}, ()),
+        ):
+            command, trace = fake(behind | rules), self.script(*actions, "SETTLE", nodes=2)
+            self.assertEqual(self.signature(command, trace), f"progress: {now}")
+            self.assertEqual(self.signature(command, trace, f"--ignore=progress: {before}"), "")
+
     def test_the_messages_of_a_storm(self):
         for key, kind, reject in (
             ("snapshots", "snapshot", True),

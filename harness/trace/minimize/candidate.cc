@@ -226,8 +226,10 @@ std::vector<Action> PlainerActions(const Step& step, const Setup& setup) {
   for (Action& one : plainer) {
     one.until_idle = action.until_idle;
     one.delay = action.delay;
+    one.hold = action.hold;
   }
   if (action.delay != 0) plainer.emplace_back(action).delay = 0;
+  if (action.hold != 0) plainer.emplace_back(action).hold = 0;
   add(&Action::key, 0);
   if (action.verb == Verb::kRun) {
     if (action.key > 2) add(&Action::key, action.key / 2);

@@ -62,6 +62,7 @@ RunCoverage CoverageOf(const World& world) {
   }
   std::ranges::move(HostOf(world).unchecked(),
                     std::back_inserter(coverage.ignored));
+  coverage.missing_inputs = HostOf(world).missing_inputs();
   if (const VirtualTimeHost* host = VirtualTimeOf(world)) {
     coverage.measurements = host->measurements();
   }
@@ -82,7 +83,16 @@ void CoverageTally::AddWorkload(const std::optional<WorkloadCounts>& counts) {
   workload_->Add(*counts);
 }
 
+void CoverageTally::AddMissingInputs(
+    const std::optional<MissingInputs>& missing) {
+  if (!missing) return;
+  if (!missing_inputs_) missing_inputs_ = missing;
+  std::erase_if(*missing_inputs_,
+                [&](const auto& one) { return !missing->contains(one.first); });
+}
+
 void CoverageTally::Add(const RunCoverage& run) {
+  AddMissingInputs(run.missing_inputs);
   AddWorkload(run.workload);
   applied_ += run.applied;
   histories_ += run.histories;
@@ -109,6 +119,7 @@ void CoverageTally::Add(const RunCoverage& run) {
 
 void CoverageTally::Merge(const CoverageTally& other) {
   AddWorkload(other.workload_);
+  AddMissingInputs(other.missing_inputs_);
   applied_ += other.applied_;
   histories_ += other.histories_;
   undecided_ += other.undecided_;

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/action/host.h"
 #include "harness/action/timeline.h"
 #include "harness/action/workload_counts.h"
 #include "harness/world/world.h"
@@ -33,6 +34,7 @@ struct RunCoverage {
   bool skipped_liveness = false;  // Although it ended by itself.
   // Of a user's state machine, with the prefix.
   std::optional<WorkloadCounts> workload = std::nullopt;
+  std::optional<MissingInputs> missing_inputs = std::nullopt;
 };
 
 // Sets all but `skipped_liveness`, with the counts of the world's record.
@@ -62,6 +64,10 @@ class CoverageTally {
   }
   // The invariants and signatures that some run did not check or report.
   const std::set<std::string>& ignored() const { return ignored_; }
+  // The checks that had their input in no run.
+  MissingInputs missing_inputs() const {
+    return missing_inputs_.value_or(MissingInputs());
+  }
 
   // The values of one Measurement over all runs.
   struct Distribution {
@@ -77,6 +83,7 @@ class CoverageTally {
  private:
   std::vector<std::string> Goals(bool reached) const;
   void AddWorkload(const std::optional<WorkloadCounts>& counts);
+  void AddMissingInputs(const std::optional<MissingInputs>& missing);
 
   uint64_t applied_ = 0;
   uint64_t histories_ = 0;
@@ -85,6 +92,7 @@ class CoverageTally {
   invariants::Milestones reached_;
   std::map<std::string, uint64_t> user_goals_;
   std::set<std::string> ignored_;
+  std::optional<MissingInputs> missing_inputs_;
   std::optional<WorkloadCounts> workload_;
   std::map<std::string, std::vector<uint64_t>> measured_;
 };

@@ -43,6 +43,7 @@ void AddRecord(const SearchRecord& record, nlohmann::json& report) {
   }
   report["not_reached"] = verdict.not_reached;
   report["ignored"] = verdict.ignored;
+  report["missing_inputs"] = record.coverage.missing_inputs();
   report["without"] = verdict.without;
   report["restrictions"] = verdict.restrictions;
 }

@@ -4,8 +4,11 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <string_view>
 
+#include "harness/flags/wrap.h"
 #include "harness/world/printable.h"
 
 namespace harness {
@@ -29,6 +32,18 @@ std::string ListParagraph(std::string_view title,
     column += 1 + shown.size();
   }
   return text;
+}
+
+std::string InputsParagraph(const MissingInputs& missing, size_t width) {
+  std::map<std::string, std::vector<std::string>> by_need;
+  for (const auto& [check, need] : missing) by_need[need].push_back(check);
+  std::string text;
+  for (const auto& [need, checks] : by_need) {
+    const std::string line =
+        fmt::format("{}: {}", fmt::join(checks, ", "), need);
+    text += fmt::format("  {}\n", Wrapped(line, width, 4));
+  }
+  return text.empty() ? "" : "\nThese checks had no input, and need:\n" + text;
 }
 
 // Empty if the record earns a pass.
@@ -103,7 +118,12 @@ SearchVerdict Judge(const SearchRecord& record) {
   SearchVerdict verdict;
   verdict.goals = coverage.Applicable();
   verdict.not_reached = coverage.NotReached();
-  verdict.ignored.assign(coverage.ignored().begin(), coverage.ignored().end());
+  // A violation may have ended the search before any input came.
+  if (record.violations == 0)
+    verdict.missing_inputs = coverage.missing_inputs();
+  std::set<std::string> ignored = coverage.ignored();
+  for (const auto& one : verdict.missing_inputs) ignored.insert(one.first);
+  verdict.ignored.assign(ignored.begin(), ignored.end());
   verdict.without = record.without;
   verdict.restrictions = record.restrictions;
   if (coverage.undecided() != 0) {
@@ -130,7 +150,8 @@ std::string OmissionsText(const SearchVerdict& verdict, size_t width) {
       ListParagraph(fmt::format("Coverage goals not reached ({} of {})",
                                 verdict.not_reached.size(), verdict.goals),
                     verdict.not_reached, width) +
-      ListParagraph("Ignored or not checked", verdict.ignored, width);
+      ListParagraph("Ignored or not checked", verdict.ignored, width) +
+      InputsParagraph(verdict.missing_inputs, width);
   if (!verdict.without.empty())
     text +=
         fmt::format("\nSwitched off: {}\n", fmt::join(verdict.without, ", "));

@@ -54,6 +54,7 @@ struct SearchVerdict {
   size_t goals = 0;                      // That applied.
   std::vector<std::string> not_reached;  // The user's own goals come first.
   std::vector<std::string> ignored;
+  MissingInputs missing_inputs;  // These are also in `ignored`.
   std::vector<std::string> without;
   std::vector<std::string> restrictions;
 };

@@ -76,6 +76,10 @@ bool ReadEvent(JsonReader& in, Event& event) {
       event.call = in.Unsigned();
     } else if (field == "position") {
       event.position = in.Unsigned();
+    } else if (field == "log_index") {
+      event.log_index = in.Unsigned();
+    } else if (field == "skipped") {
+      event.skipped = in.Unsigned();
     } else if (field == "text") {
       event.text = Printable(in.String());
     } else if (!ReadLabel(in, field, event)) {
@@ -110,6 +114,19 @@ void ReadPeers(JsonReader& in, std::vector<PeerProgress>& peers) {
     peer.match = in.Unsigned();
     in.Punctuation(',', kShape);
     peer.next = in.Unsigned();
+    in.Punctuation(']', kShape);
+  });
+}
+
+void ReadAccepted(JsonReader& in, std::vector<Acceptance>& accepted) {
+  constexpr std::string_view kShape = "a list of [call, log_index]";
+  accepted.clear();
+  in.Array([&] {
+    Acceptance& one = accepted.emplace_back();
+    in.Punctuation('[', kShape);
+    one.call = in.Unsigned();
+    in.Punctuation(',', kShape);
+    one.log_index = in.Unsigned();
     in.Punctuation(']', kShape);
   });
 }
@@ -269,6 +286,8 @@ raft::Result<Reply> ParseReply(std::string_view line) {
           in.Fail("an event has no `is`");
         }
       });
+    } else if (field == "accepted") {
+      ReadAccepted(in, reply.accepted);
     } else if (field == "status") {
       // `begin` and `stop` need no status, so a missing role is reported later.
       if (!ReadStatus(in, reply.status.emplace())) reply.status.reset();

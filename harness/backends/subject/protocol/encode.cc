@@ -97,6 +97,8 @@ void WriteEvent(const Event& event, std::string& out) {
   if (!event.commands.empty()) object.Numbers("commands", event.commands);
   object.UnlessZero("call", event.call);
   object.UnlessZero("position", event.position);
+  object.UnlessZero("log_index", event.log_index);
+  object.UnlessZero("skipped", event.skipped);
   if (!event.text.empty()) object.String("text", event.text);
 }
 
@@ -134,6 +136,7 @@ void Encode(const Request& request, const Hello& hello, std::string_view folder,
   object.RawString("do", NameIn(kRequestNames, request.kind));
   object.UnlessZero("node", request.node);
   object.UnlessZero("delay", request.delay);
+  object.UnlessZero("hold", request.hold);
   switch (request.kind) {
     case Request::Kind::kBegin: {
       const Setup& setup = request.cluster->setup;
@@ -188,6 +191,11 @@ std::string Encode(const Reply& reply) {
     if (!reply.events.empty()) {
       object.List("events", reply.events,
                   [&](const Event& event) { WriteEvent(event, out); });
+    }
+    if (!reply.accepted.empty()) {
+      object.List("accepted", reply.accepted, [&](const Acceptance& one) {
+        out += fmt::format("[{},{}]", one.call, one.log_index);
+      });
     }
     if (reply.status) WriteStatus(*reply.status, object.Field("status"));
   }

@@ -47,6 +47,7 @@ uint64_t HashOf(const Request& request) {
             static_cast<uint64_t>(request.how), request.up ? 1U : 0U,
             request.data.Hash(), request.from, request.skip, request.count});
   if (request.delay != 0) hash.Add(request.delay);
+  if (request.hold != 0) AddWords(hash, {0, request.hold});
   for (const raft::Payload& record : request.disk) hash.Add(record.Hash());
   if (request.cluster != nullptr) {
     const Setup& setup = request.cluster->setup;

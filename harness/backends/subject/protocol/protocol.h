@@ -52,6 +52,7 @@ struct Request {
   uint64_t skip = 0;
   uint64_t count = 0;
   uint64_t delay = 0;  // Of kTick, kDeliver, kCall and kRead.
+  uint64_t hold = 0;   // The same.
   Change how = Change::kAddVoter;
   bool up = false;
   bool state_hash = false;  // Asks for Status::state_hash.
@@ -63,9 +64,9 @@ struct Request {
 
 struct Event {
   enum class Kind : uint8_t {
-    kSend,     // `to`, `data`, and the labels from `type` to `reject`.
-    kApply,    // `command`.
-    kRestore,  // `commands`.
+    kSend,     // `to`, `data`, the labels from `type` to `reject`, `text`.
+    kApply,    // `command`, `log_index`, `skipped`.
+    kRestore,  // `commands`, `log_index`.
     kAnswer,   // `call`, `position`.
     kRefuse,   // `call`.
     kPanic,    // `text`.
@@ -93,6 +94,8 @@ struct Event {
   std::vector<uint64_t> commands = {};
   uint64_t call = 0;
   uint64_t position = 0;
+  raft::Index log_index = 0;  // 0: not reported.
+  uint64_t skipped = 0;
   std::string text = {};
   std::string invariant = {};
   std::string key = {};
@@ -128,16 +131,24 @@ struct Status {
   std::string state_hash = {};  // As JSON. Empty: not reported.
 };
 
+// The subject has told the caller at which log index the command will be.
+struct Acceptance {
+  uint64_t call = 0;
+  raft::Index log_index = 0;
+};
+
 struct Reply {
   std::vector<Event> events = {};  // In the order in which they happened.
   std::optional<Status> status = std::nullopt;
   // The subject died or hung. The only event is the kViolation.
   bool gone = false;
+  std::vector<Acceptance> accepted = {};
 };
 
 // Hashes of the parts that have a JSON form. They leave out free text, which
 // may hold addresses, and the state hash, which only the model checker
-// requests.
+// requests. They also leave out the log indexes, so that a trace keeps its
+// fingerprints when its adapter begins to report them.
 uint64_t HashOf(const Request& request);
 uint64_t HashOf(const Reply& reply);
 

@@ -111,6 +111,11 @@ std::string Problem(const Reply& reply, const ReplyContext& context) {
     std::string problem = EventProblem(event, context);
     if (!problem.empty()) return problem;
   }
+  for (const Acceptance& one : reply.accepted) {
+    if (context.ledger.FindCall(one.call) != nullptr) continue;
+    return fmt::format("`accepted` names call {}, which was never made",
+                       one.call);
+  }
   if (!context.needs_status) return {};
   if (!reply.status) return "there is no `status` with a `role`";
   return StatusProblem(*reply.status, context);

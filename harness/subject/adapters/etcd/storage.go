@@ -1,44 +1,43 @@
+//go:build go1.19
+
 package main
 
 import (
 	"encoding/binary"
 	"math"
 
-	"go.etcd.io/etcd/raft"
-	pb "go.etcd.io/etcd/raft/raftpb"
-
 	"raftproof/subject"
 )
 
 // storage is a MemoryStorage that is rebuilt from the host's disk. A record is a
-// pb.Message, which has fields for entries, a snapshot and the hard state.
+// Message, which has fields for entries, a snapshot and the hard state.
 type storage struct {
-	*raft.MemoryStorage
+	*MemoryStorage
 	host *subject.Host
 }
 
 // The type of a record that holds the node's own snapshot. Its Index is the last
 // entry to discard.
-const compaction = pb.MsgSnapStatus
+const compaction = MsgSnapStatus
 
 func openStorage(host *subject.Host) storage {
-	s := storage{raft.NewMemoryStorage(), host}
+	s := storage{NewMemoryStorage(), host}
 	if host.IsInitialMember() {
 		// The log that RawNode.Bootstrap creates.
-		first := pb.Message{Term: 1, Commit: uint64(len(host.Voters))}
+		first := Message{Term: 1, Commit: uint64(len(host.Voters))}
 		for i, id := range host.Voters {
-			change := must((&pb.ConfChange{Type: pb.ConfChangeAddNode, NodeID: id}).Marshal())
-			first.Entries = append(first.Entries, pb.Entry{Term: 1, Index: uint64(i + 1), Type: pb.EntryConfChange, Data: change})
+			change := must((&ConfChange{Type: AddNode, NodeID: id}).Marshal())
+			first.Entries = append(first.Entries, Entry{Term: 1, Index: uint64(i + 1), Type: EntryConfChange, Data: change})
 		}
 		s.load(&first)
 	}
 	for _, record := range host.Disk {
-		s.load(decode(record, &pb.Message{}))
+		s.load(decode(record, &Message{}))
 	}
 	return s
 }
 
-func (s storage) load(record *pb.Message) {
+func (s storage) load(record *Message) {
 	if metadata := &record.Snapshot.Metadata; record.Type == compaction {
 		must(s.CreateSnapshot(metadata.Index, &metadata.ConfState, record.Snapshot.Data))
 		if record.Index >= must(s.FirstIndex()) {
@@ -49,11 +48,11 @@ func (s storage) load(record *pb.Message) {
 	}
 	check(s.Append(record.Entries))
 	if record.Term != 0 {
-		check(s.SetHardState(pb.HardState{Term: record.Term, Vote: record.From, Commit: record.Commit}))
+		check(s.SetHardState(HardState{Term: record.Term, Vote: record.From, Commit: record.Commit}))
 	}
 }
 
-func (s storage) write(record pb.Message) {
+func (s storage) write(record Message) {
 	s.host.Write(must(record.Marshal()))
 	s.load(&record)
 }
@@ -61,13 +60,13 @@ func (s storage) write(record pb.Message) {
 // save writes the entries and then the hard state, as etcd's WAL.Save does. A
 // snapshot shares the hard state's record, because etcd ignores a snapshot whose
 // commit index was not saved.
-func (s storage) save(ready raft.Ready) {
-	state := pb.Message{Term: ready.Term, From: ready.Vote, Commit: ready.Commit, Snapshot: ready.Snapshot}
-	hasSnapshot := !raft.IsEmptySnap(ready.Snapshot)
+func (s storage) save(ready Ready) {
+	state := Message{Term: ready.Term, From: ready.Vote, Commit: ready.Commit, Snapshot: ready.Snapshot}
+	hasSnapshot := !IsEmptySnap(ready.Snapshot)
 	if hasSnapshot {
 		state.Entries = ready.Entries
 	} else if len(ready.Entries) > 0 {
-		s.write(pb.Message{Entries: ready.Entries})
+		s.write(Message{Entries: ready.Entries})
 	}
 	if hasSnapshot || state.Term != 0 {
 		s.write(state)
@@ -77,10 +76,10 @@ func (s storage) save(ready raft.Ready) {
 	}
 }
 
-func (s storage) compact(applied uint64, members pb.ConfState, keep uint64) {
+func (s storage) compact(applied uint64, members ConfState, keep uint64) {
 	if applied > must(s.Snapshot()).Metadata.Index {
-		record := pb.Message{Type: compaction, Snapshot: pb.Snapshot{Data: s.host.Snapshot(),
-			Metadata: pb.SnapshotMetadata{Index: applied, ConfState: members}}}
+		record := Message{Type: compaction, Snapshot: Snapshot{Data: s.host.Snapshot(),
+			Metadata: SnapshotMetadata{Index: applied, ConfState: members}}}
 		if keep < applied {
 			record.Index = applied - keep
 		}
@@ -100,8 +99,8 @@ func (s storage) describe(status *subject.Status) {
 	}
 }
 
-func commandOf(entry *pb.Entry) int64 {
-	if entry.Type != pb.EntryNormal {
+func commandOf(entry *Entry) int64 {
+	if entry.Type != EntryNormal {
 		return subject.Membership
 	} else if len(entry.Data) == 0 {
 		return subject.NoCommand

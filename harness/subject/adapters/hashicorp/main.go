@@ -1,3 +1,6 @@
+// This line allows generics in a module whose go.mod names an older Go.
+//go:build go1.19
+
 // The adapter for hashicorp/raft. Each node runs the whole library, with its
 // goroutines and timers, in a bubble.
 package main
@@ -5,7 +8,6 @@ package main
 import (
 	"encoding/binary"
 	"encoding/json"
-	"reflect"
 	"strconv"
 	"time"
 
@@ -16,7 +18,7 @@ import (
 	"raftproof/subject/threads"
 )
 
-var version string // Set by recipe.sh.
+var version string // Optional: -ldflags "-X main.version=VERSION".
 
 const tick = 50 * time.Millisecond
 
@@ -55,13 +57,18 @@ func (n *node) start() {
 	config := raft.DefaultConfig()
 	config.LocalID, config.Logger = raft.ServerID(name(n.ID)), hclog.NewNullLogger()
 	config.ElectionTimeout = time.Duration(n.ElectionTick) * tick
-	config.HeartbeatTimeout, config.LeaderLeaseTimeout = config.ElectionTimeout, config.ElectionTimeout
+	config.HeartbeatTimeout = config.ElectionTimeout
 	config.CommitTimeout = time.Duration(n.HeartbeatTick) * tick
 	config.TrailingLogs, config.MaxAppendEntries = uint64(n.Options["trailing_logs"]), n.Options["max_append_entries"]
 	config.ShutdownOnRemove = false
-	n.network = newTransport(n.Host, config.ElectionTimeout*4/5)
+	config.LeaderLeaseTimeout = percentOf(config.ElectionTimeout, n.Options["lease_percent"])
+	n.network = newTransport(n.Host, percentOf(config.ElectionTimeout, n.Options["call_timeout_percent"]))
 	n.disk = openStorage(n.Host, config, n.network)
 	n.raft = must(raft.NewRaft(config, stateMachine{n.Host}, n.disk, n.disk, n.disk, n.network))
+}
+
+func percentOf(whole time.Duration, percent int) time.Duration {
+	return whole * time.Duration(percent) / 100
 }
 
 // serve runs in a goroutine of its own, and may outlast the request.
@@ -94,48 +101,16 @@ func (n *node) serve(r subject.Request) {
 
 // read waits for one barrier in each term, and then verifies the leadership.
 func (n *node) read(call uint64) {
-	term := n.field("currentTerm").Uint()
+	term := n.term()
 	if n.barrierTerm != term {
 		if n.raft.Barrier(0).Error() != nil {
 			return
 		}
 		n.barrierTerm = term
 	}
-	if n.raft.VerifyLeader().Error() == nil && n.field("currentTerm").Uint() == term {
+	if n.raft.VerifyLeader().Error() == nil && n.term() == term {
 		n.Answer(call, n.Applied())
 	}
-}
-
-// Status reads unexported fields, because Raft.Stats would have to run in the
-// bubble and wait for the library's main goroutine.
-func (n *node) Status(s *subject.Status) {
-	s.Role, s.Leader = roles[n.raft.State()], number(string(n.raft.Leader()))
-	s.Term, s.Commit = n.field("currentTerm").Uint(), n.field("commitIndex").Uint()
-	s.First, s.Before = n.field("lastSnapshotIndex").Uint()+1, n.field("lastSnapshotTerm").Uint()
-	if s.Commit < s.First-1 {
-		s.Commit = s.First - 1 // The library does not raise commitIndex for a snapshot.
-	}
-	n.disk.describe(s)
-	servers := n.field("configurations").FieldByName("latest").FieldByName("Servers")
-	for i := 0; i < servers.Len(); i++ {
-		if server := servers.Index(i); server.FieldByName("Suffrage").Int() == int64(raft.Voter) {
-			s.Voters = append(s.Voters, number(server.FieldByName("ID").String()))
-		}
-	}
-}
-
-var fieldIndexes = map[string][]int{}
-
-func (n *node) field(name string) reflect.Value {
-	value := reflect.ValueOf(n.raft).Elem()
-	if fieldIndexes[name] == nil {
-		field, found := value.Type().FieldByName(name)
-		if !found {
-			panic("this version of hashicorp/raft has no field " + name)
-		}
-		fieldIndexes[name] = field.Index
-	}
-	return value.FieldByIndex(fieldIndexes[name])
 }
 
 func name(id uint64) string { return strconv.FormatUint(id, 10) }
@@ -167,7 +142,7 @@ func main() {
 		Network: "calls",
 		Applies: subject.AtMostOnce,
 		Options: map[string][]int{"trailing_logs": {4, 1, 2}, "max_append_entries": {64, 1},
-			"heartbeat_fast_path": {0, 1}},
+			"heartbeat_fast_path": {0, 1}, "call_timeout_percent": {80, 300, 1000}, "lease_percent": {100, 50}},
 		New: func(host *subject.Host) subject.Node { return &node{Host: host, bubble: threads.NewBubble(host)} },
 	})
 }

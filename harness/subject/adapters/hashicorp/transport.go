@@ -1,9 +1,12 @@
+//go:build go1.19
+
 package main
 
 import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"runtime"
 	"time"
@@ -103,13 +106,18 @@ func (t *transport) respond(to uint64, request *packet, result raft.RPCResponse)
 	if result.Error != nil {
 		reply.Error = result.Error.Error()
 	}
+	var text string
 	switch r := result.Response.(type) {
+	case *raft.InstallSnapshotResponse:
+		text = fmt.Sprintf("InstallSnapshot reply (Term %d, Success %t)", r.Term, r.Success)
+	case *raft.TimeoutNowResponse:
+		text = "TimeoutNow reply"
 	case *raft.RequestVoteResponse:
 		labels = subject.Labels{Kind: "vote_reply", Term: r.Term, Reject: !r.Granted}
 	case *raft.AppendEntriesResponse:
 		labels = subject.Labels{Kind: request.Kind + "_reply", Term: r.Term, Reject: !r.Success}
 	}
-	t.host.Send(to, encode(reply), labels)
+	t.host.SendAs(to, encode(reply), labels, text)
 }
 
 func (t *transport) AppendEntries(to raft.ServerID, _ raft.ServerAddress, r *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse) error {

@@ -1,5 +1,4 @@
-// The adapter for Canonical's libraft 0.15: a raft_io and a raft_fsm on the
-// subject protocol.
+// The adapter for libraft: a raft_io and a raft_fsm on the subject protocol.
 #include <raft.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,7 +7,7 @@
 #include "failures.inc"
 #include "raftproof_kit.h"
 
-// raft.h has no version. recipe.sh passes the package's.
+// The compiler's command may define it, as a string.
 #ifndef LIBRAFT_VERSION
 #define LIBRAFT_VERSION "(unknown version)"
 #endif
@@ -18,7 +17,7 @@ static const char kHello[] =
     "\",\"network\":\"datagrams\",\"applies\":\"at_most_once\","
     "\"can\":[\"log\",\"disk\",\"compact\",\"change\",\"learners\","
     "\"transfer\"],\"options\":{\"pre_vote\":[0,1],"
-    "\"uneven_snapshots\":[0,1]}}";
+    "\"uneven_snapshots\":[0,1],\"snapshot_timeouts\":[2,30]}}";
 
 enum { kTickMs = 50, kDefaultThreshold = 1024 };
 enum { kVoteRecord, kEntryRecord, kTruncateRecord, kSnapshotRecord };
@@ -52,6 +51,7 @@ typedef struct Node {
 static Node* nodes[kKitMaxNodes + 1];
 static Node* node;  // The node of `request`.
 static const KitRequest* request;
+static int stale_type;  // Of the message being received, if its term is over.
 
 // A crash must not run raft_close, so all memory lives until the next cluster.
 typedef struct Block {
@@ -191,6 +191,7 @@ static int Load(struct raft_io*, raft_term* term, raft_id* vote,
 static int Send(struct raft_io*, struct raft_io_send* send,
                 const struct raft_message* message, raft_io_send_cb callback) {
   struct raft_message copy = *message;
+  if (stale_type != 0) FillInRejection(&copy, stale_type);
   Encode(message->type);
   const KitLabels labels = Message(&copy);
   // When a write completes, libraft responds to its current leader. That is id
@@ -283,12 +284,11 @@ static void Start(void) {
   struct raft* raft = &node->raft;
   const unsigned election_ms = KitSettings()->election_tick * kTickMs;
   raft_init(raft, &node->io, &node->fsm, request->node, Address(request->node));
-  node->tracer =
-      (struct raft_tracer){.impl = raft->tracer, .enabled = true, .emit = Log};
-  raft->tracer = &node->tracer;
+  Prepare(raft, &node->tracer);
   raft_set_election_timeout(raft, election_ms);
   raft_set_heartbeat_timeout(raft, KitSettings()->heartbeat_tick * kTickMs);
-  raft_set_install_snapshot_timeout(raft, 2 * election_ms);
+  raft_set_install_snapshot_timeout(
+      raft, KitOption("snapshot_timeouts") * election_ms);
   raft_set_pre_vote(raft, KitOption("pre_vote"));
   if (SnapshotsEagerly()) Compact(raft, 0);
   if (raft_start(raft) != 0) KitPanic(raft_errmsg(raft));
@@ -332,8 +332,9 @@ static void Handle(struct raft* raft) {
     struct raft_message message = {.type = Decode(request->data),
                                    .server_id = request->from,
                                    .server_address = Address(request->from)};
-    Message(&message);
+    if (Message(&message).term < raft->current_term) stale_type = message.type;
     node->receive(&node->io, &message);
+    stale_type = 0;
   } else if (kind == kKitCompact) {
     Compact(raft, request->keep);
   } else if (kind == kKitTransfer) {
@@ -344,24 +345,23 @@ static void Handle(struct raft* raft) {
   if (kind == kKitChange) Change(raft, request->peer);
   // The library expects callbacks only after its own call has returned.
   while (node->soon != NULL) Complete(&node->soon);
+  RunCallbacks(raft);
   if (raft->state == RAFT_UNAVAILABLE) ReportShutdown();
 }
 
 static void Report(struct raft* raft) {
-  const struct raft_log* log = &raft->log;
   raft_id leader;
   raft_leader(raft, &leader, &(const char*){NULL});
-  const bool at_snapshot = log->snapshot.last_index == log->offset;
   KitReport((KitStatus){raft->state == RAFT_LEADER          ? "leader"
                         : raft->state != RAFT_CANDIDATE     ? "follower"
                         : raft->candidate_state.in_pre_vote ? "pre_candidate"
                                                             : "candidate",
                         raft->current_term, raft->voted_for, leader,
-                        raft->commit_index, log->offset + 1,
-                        at_snapshot ? log->snapshot.last_term : 0});
-  for (size_t i = log->front; i != log->back;
-       i = i + 1 < log->size ? i + 1 : 0) {
-    const struct raft_entry* entry = &log->entries[i];
+                        raft->commit_index, Offset(raft) + 1,
+                        TermAtOffset(raft)});
+  const struct raft_entry* entry;
+  for (raft_index i = Offset(raft) + 1; (entry = EntryAt(raft, i)) != NULL;
+       ++i) {
     KitReportEntry(entry->term, entry->type == RAFT_COMMAND
                                     ? *(int64_t*)entry->buf.base
                                 : entry->type == RAFT_CHANGE ? kKitMembership
@@ -371,8 +371,7 @@ static void Report(struct raft* raft) {
     const struct raft_server* server = &raft->configuration.servers[i];
     if (server->role == RAFT_VOTER) KitReportVoter(server->id);
     if (raft->state != RAFT_LEADER || server->id == raft->id) continue;
-    const struct raft_progress* peer = &raft->leader_state.progress[i];
-    KitReportPeer(server->id, peer->match_index, peer->next_index);
+    KitReportPeer(server->id, MatchOf(raft, i), NextOf(raft, i));
   }
 }
 

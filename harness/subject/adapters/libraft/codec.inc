@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "library.inc"
 #include "raftproof_kit.h"
 
 #define NEW(type, count) ((type*)raft_calloc(count, sizeof(type)))
@@ -99,7 +100,8 @@ static struct raft_snapshot* DecodeSnapshot(KitBytes record,
 }
 
 static KitLabels AppendEntries(struct raft_append_entries* m) {
-  FIELD(m->term), FIELD(m->prev_log_index), FIELD(m->prev_log_term);
+  VERSION_FIELD(m), FIELD(m->term), FIELD(m->prev_log_index),
+      FIELD(m->prev_log_term);
   FIELD(m->leader_commit), FIELD(m->n_entries);
   if (decoding != NULL && m->n_entries > 0) {
     m->entries = NEW(struct raft_entry, m->n_entries);
@@ -115,33 +117,36 @@ static KitLabels Message(struct raft_message* message) {
   }
   if (message->type == RAFT_IO_APPEND_ENTRIES_RESULT) {
     struct raft_append_entries_result* m = &message->append_entries_result;
-    FIELD(m->term), FIELD(m->rejected), FIELD(m->last_log_index);
+    VERSION_FIELD(m), FIELD(m->term), FIELD(m->rejected),
+        FIELD(m->last_log_index), RESULT_FIELDS(m);
     return (KitLabels){"append_reply", m->term,
                        m->rejected ? m->rejected : m->last_log_index, 0,
                        m->rejected != 0};
   }
   if (message->type == RAFT_IO_REQUEST_VOTE) {
     struct raft_request_vote* m = &message->request_vote;
-    FIELD(m->term), FIELD(m->candidate_id), FIELD(m->last_log_index);
+    VERSION_FIELD(m), FIELD(m->term), FIELD(m->candidate_id),
+        FIELD(m->last_log_index);
     FIELD(m->last_log_term), FIELD(m->disrupt_leader), FIELD(m->pre_vote);
     return (KitLabels){m->pre_vote ? "pre_vote" : "vote", m->term,
                        m->last_log_index, 0, false};
   }
   if (message->type == RAFT_IO_REQUEST_VOTE_RESULT) {
     struct raft_request_vote_result* m = &message->request_vote_result;
-    FIELD(m->term), FIELD(m->vote_granted), FIELD(m->pre_vote);
-    return (KitLabels){
-        m->pre_vote == raft_tribool_true ? "pre_vote_reply" : "vote_reply",
-        m->term, 0, 0, !m->vote_granted};
+    VERSION_FIELD(m), FIELD(m->term), FIELD(m->vote_granted),
+        FIELD(m->pre_vote), RESULT_FIELDS(m);
+    return (KitLabels){IS_PRE_VOTE(m) ? "pre_vote_reply" : "vote_reply",
+                       m->term, 0, 0, !m->vote_granted};
   }
   if (message->type == RAFT_IO_INSTALL_SNAPSHOT) {
     struct raft_install_snapshot* m = &message->install_snapshot;
-    FIELD(m->term), FIELD(m->last_index), FIELD(m->last_term);
+    VERSION_FIELD(m), FIELD(m->term), FIELD(m->last_index), FIELD(m->last_term);
     FIELD(m->conf_index), Members(&m->conf), Words(&m->data);
     return (KitLabels){"snapshot", m->term, m->last_index, m->last_index,
                        false};
   }
   struct raft_timeout_now* m = &message->timeout_now;
-  FIELD(m->term), FIELD(m->last_log_index), FIELD(m->last_log_term);
+  VERSION_FIELD(m), FIELD(m->term), FIELD(m->last_log_index),
+      FIELD(m->last_log_term);
   return (KitLabels){"timeout_now", m->term, 0, 0, false};
 }

@@ -13,11 +13,7 @@ static char last_log_message[256];  // Of the current request.
 
 static void ForgetLogMessage(void) { last_log_message[0] = '\0'; }
 
-// `tracer->impl` is the library's own tracer, which LIBRAFT_TRACE=1 enables.
-static void Log(struct raft_tracer* tracer, const char* file, int line,
-                const char* message) {
-  struct raft_tracer* standard = tracer->impl;
-  if (standard->enabled) standard->emit(standard, file, line, message);
+static void KeepLogMessage(const char* file, const char* message) {
   // These files log the same messages at every shutdown.
   if (strcmp(file, "src/recv.c") == 0 || strcmp(file, "src/convert.c") == 0) {
     return;

@@ -2,32 +2,23 @@
 # mypy: disable-error-code=import
 
 import base64
-import functools
-import gzip
 import pickle
 import random
-from types import SimpleNamespace
 from typing import Any
 
 import pysyncobj
 import raftproof_kit as kit
-from pysyncobj import FAIL_REASON, syncobj
+from library import TICK_SECONDS, VERSION, status_of
+from pysyncobj import FAIL_REASON
 from pysyncobj.node import Node as Peer
 from pysyncobj.transport import Transport
 
-TICK_SECONDS = 1 / 16  # Sums of it are exact.
-ROLES = ("follower", "candidate", "leader")
 KINDS = {"request_vote": "vote", "response_vote": "vote_reply",
          "append_entries": "append", "next_node_idx": "append_reply"}
 # After the other failure, LEADER_CHANGED, the command may still be applied.
 REFUSALS = (FAIL_REASON.QUEUE_FULL, FAIL_REASON.MISSING_LEADER,
             FAIL_REASON.DISCARDED, FAIL_REASON.NOT_LEADER,
             FAIL_REASON.REQUEST_DENIED)
-
-syncobj.monotonicTime = lambda: kit.current().ticks * TICK_SECONDS
-syncobj.random = SimpleNamespace(random=lambda: kit.current().random.random())
-syncobj.createPoller = lambda _: SimpleNamespace(poll=lambda _: None)
-vars(gzip)["time"] = SimpleNamespace(time=lambda: 0)  # Snapshots have a date.
 
 
 class Network(Transport):
@@ -59,14 +50,6 @@ class List(pysyncobj.SyncObj):
         return len(self.commands)
 
 
-@functools.lru_cache(maxsize=4096)
-def command_of(entry: bytes) -> int:
-    if entry[0] == syncobj._COMMAND_TYPE.REGULAR:
-        return pickle.loads(entry[1:])[1][0]
-    is_change = entry[0] == syncobj._COMMAND_TYPE.MEMBERSHIP
-    return kit.MEMBERSHIP if is_change else kit.NO_COMMAND
-
-
 class SyncObjNode(kit.Node):
     def on_start(self, seed: int, disk: list[str]) -> None:
         self.ticks, self.random = 0, random.Random(seed)
@@ -77,6 +60,8 @@ class SyncObjNode(kit.Node):
             connectionTimeout=2 * timeout,
             # A heartbeat is due when more than this period has passed.
             appendEntriesPeriod=(self.heartbeat_tick - 0.5) * TICK_SECONDS,
+            appendEntriesBatchSizeBytes=self.options["batch_bytes"],
+            logCompactionBatchSize=self.options["batch_bytes"],
             journalFile=f"{self.folder}/{self.id}.journal",
             fullDumpFile=f"{self.folder}/{self.id}.dump")
         self.network = Network(None, None, None)
@@ -131,20 +116,9 @@ class SyncObjNode(kit.Node):
             self.restore(self.reported)
 
     def status(self) -> kit.Json:
-        raft = self.raft
-        log, leader = raft._SyncObj__raftLog[:], raft._getLeader()
-        peers = sorted(raft.otherNodes, key=hash) if raft._isLeader() else []
-        return {
-            "role": ROLES[raft._SyncObj__raftState],
-            "term": raft.raftCurrentTerm, "commit": raft.raftCommitIndex,
-            "vote": raft._SyncObj__votedForNodeId, "first": log[0][1],
-            "leader": leader and leader.id,
-            "log": [(term, command_of(entry)) for entry, _, term in log],
-            "voters": sorted([self.id, *(n.id for n in raft.otherNodes)]),
-            "peers": [(peer.id, raft._SyncObj__raftMatchIndex[peer],
-                       raft._SyncObj__raftNextIndex[peer]) for peer in peers]}
+        return status_of(self.raft)
 
 
-kit.serve(SyncObjNode, "pysyncobj", version=syncobj.VERSION,
+kit.serve(SyncObjNode, "pysyncobj", version=VERSION,
           can=["log", "compact", "change"], network="connections",
-          applies="at_most_once")
+          applies="at_most_once", options={"batch_bytes": [65536, 100]})

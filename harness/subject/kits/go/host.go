@@ -30,6 +30,7 @@ type Host struct {
 
 	commands []int64
 	events   encoder // The events of the current request.
+	accepted encoder // The calls that were accepted in it.
 	skip     uint64  // The storage calls that succeed before the failures.
 	failures uint64
 }
@@ -46,8 +47,15 @@ func (h *Host) IsInitialMember() bool {
 }
 
 // Send sends a message. The receiver gets the data in a "deliver" request.
-func (h *Host) Send(to uint64, data []byte, labels Labels) {
+func (h *Host) Send(to uint64, data []byte, labels Labels) { h.SendAs(to, data, labels, "") }
+
+// SendAs is Send with the words that explanations use for the message, such as
+// "InstallSnapshot reply (Term 2)".
+func (h *Host) SendAs(to uint64, data []byte, labels Labels, text string) {
 	e := h.events.event("send").number("to", to).base64("data", data)
+	if text != "" {
+		e.text("text", text)
+	}
 	if labels.Kind != "" {
 		e.text("kind", labels.Kind)
 	}
@@ -68,9 +76,14 @@ func (h *Host) Sync() { h.events.event("sync").raw("}") }
 func (h *Host) Flush() { h.events.event("flush").raw("}") }
 
 // Apply appends a command to the state machine and returns its position.
-func (h *Host) Apply(command int64) int {
+func (h *Host) Apply(command int64) int { return h.ApplyAt(command, 0, 0) }
+
+// ApplyAt is Apply for an implementation that shows its log indexes to its users.
+// Up to `skipped` indexes since the previous command or snapshot had no command.
+func (h *Host) ApplyAt(command int64, index, skipped uint64) int {
 	h.commands = append(h.commands, command)
-	h.events.event("apply").key("command").signed(command).raw("}")
+	h.events.event("apply").key("command").signed(command).
+		nonzero("log_index", index).nonzero("skipped", skipped).raw("}")
 	return len(h.commands)
 }
 
@@ -82,14 +95,20 @@ func (h *Host) Snapshot() []byte { return *new(encoder).commands(h.commands) }
 
 // Restore replaces the state machine with the result of Snapshot on any node.
 // It panics if the snapshot is corrupt.
-func (h *Host) Restore(snapshot []byte) {
+func (h *Host) Restore(snapshot []byte) { h.RestoreAt(snapshot, 0) }
+
+// RestoreAt is Restore with the snapshot's last log index, or 0 if that is unknown.
+func (h *Host) RestoreAt(snapshot []byte, index uint64) {
 	var commands []int64
 	if err := json.Unmarshal(snapshot, &commands); err != nil {
 		panic(fmt.Errorf("cannot restore a corrupt snapshot: %w", err))
 	}
 	h.commands = commands
-	h.events.event("restore").key("commands").commands(commands).raw("}")
+	h.events.event("restore").key("commands").commands(commands).nonzero("log_index", index).raw("}")
 }
+
+// Accept passes on the log index that the implementation returned for a call.
+func (h *Host) Accept(call, index uint64) { h.accepted.next().numbers(call, index) }
 
 // Answer passes on the result that the implementation returned for a call or a
 // read.

@@ -126,7 +126,7 @@ func (s *server) start(l *line) {
 // step runs one request and writes the reply. After a panic the node's state may
 // be inconsistent, so the reply repeats the previous status.
 func (m *member) step(reply *encoder, handle func()) {
-	m.host.events = m.host.events[:0]
+	m.host.events, m.host.accepted = m.host.events[:0], m.host.accepted[:0]
 	old := &m.reported
 	m.guard(func() {
 		handle()
@@ -135,6 +135,9 @@ func (m *member) step(reply *encoder, handle func()) {
 		m.reported, m.scratch, old = m.scratch, m.reported, &m.scratch
 	})
 	*reply = append(*reply.raw(`{"events":[`), m.host.events...)
+	if len(m.host.accepted) > 0 {
+		*reply = append(*reply.raw(`],"accepted":[`), m.host.accepted...)
+	}
 	m.reported.encode(reply.raw(`],"status":`), old)
 	reply.raw("}")
 }

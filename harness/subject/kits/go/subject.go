@@ -13,8 +13,8 @@ type Adapter struct {
 	// Name is the implementation. Without Version, it ends with the version.
 	Name string `json:"name"`
 	// Can lists the capabilities: "log", "disk", "read", "compact", "change",
-	// "learners", "transfer", "storage_errors", "lost_calls", "shutdown", "delays"
-	// and "stacks".
+	// "learners", "transfer", "storage_errors", "lost_calls", "shutdown", "delays",
+	// "stacks" and "slow_apply".
 	Can []string `json:"can"`
 	// Network is "datagrams", "calls" or "connections".
 	Network string `json:"network"`
@@ -63,6 +63,7 @@ type Request struct {
 	How     string // change: "voter", "learner" or "remove"
 	Up      bool   // link
 	Delay   int    // tick, deliver, call, read
+	Hold    int    // tick, deliver, call, read
 }
 
 // The values of Status.Role.

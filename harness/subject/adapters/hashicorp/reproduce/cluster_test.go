@@ -113,7 +113,7 @@ func (s *server) config(campaigns bool) *raft.Config {
 	if campaigns {
 		config.LeaderLeaseTimeout = config.HeartbeatTimeout
 	} else {
-		config.HeartbeatTimeout, config.ElectionTimeout = time.Hour, time.Hour
+		config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = time.Hour, time.Hour, time.Hour
 	}
 	return config
 }
@@ -140,6 +140,14 @@ func (s *server) follow(t *testing.T) { s.start(t, false, s.store, s.network) }
 func (s *server) lead(t *testing.T, network raft.Transport) {
 	t.Helper()
 	s.start(t, true, s.store, network)
+	await(t, fmt.Sprintf("server %s leads", s.id), func() bool { return s.State() == raft.Leader })
+}
+
+// takeOver sends the server the last message of a leadership transfer.
+func (s *server) takeOver(t *testing.T, sender *server) {
+	t.Helper()
+	request := &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
+	check(t, sender.network.TimeoutNow(s.id, s.address, request, &raft.TimeoutNowResponse{}))
 	await(t, fmt.Sprintf("server %s leads", s.id), func() bool { return s.State() == raft.Leader })
 }
 

@@ -1,4 +1,4 @@
-// Reproduces the bugs of libraft 0.15 in docs/bugs-found.md with libraft's own
+// Reproduces the bugs of libraft in docs/bugs-found.md with libraft's own
 // test fixture, without the harness or the adapter. Each scenario runs in a
 // child process and passes if the bug shows. LIBRAFT_TRACE=1 prints libraft's
 // log with its source lines.
@@ -14,11 +14,18 @@
 #include <unistd.h>
 
 // The fixture's server indexes. A server's id is its index plus 1.
-enum { A, B, C };
+enum { A, B, C, D };
+
+#ifdef RAFT_VERSION_NUMBER  // After 0.15.
+#define LOG_OFFSET trail.offset
+#define RAFT_IO_APPEND_ENTRIES RAFT_APPEND_ENTRIES
+#else
+#define LOG_OFFSET log.offset
+#endif
 
 static struct raft_fixture cluster;
-static struct raft_fsm machines[3];
-static char applied[3][32];  // Each command is one letter.
+static struct raft_fsm machines[4];
+static char applied[4][32];  // Each command is one letter.
 static int acknowledged;     // Commands whose callback reported success.
 
 #define REQUIRE(condition)                                 \
@@ -63,7 +70,7 @@ static void Wait(unsigned ms) { raft_fixture_step_until_elapsed(&cluster, ms); }
 
 static bool Leads(unsigned i) { return raft_state(Server(i)) == RAFT_LEADER; }
 
-// The servers time out in the order A, B, C.
+// The servers time out in the order A, B, C, D.
 static void Start(unsigned count) {
   struct raft_configuration members;
   REQUIRE(raft_fixture_initialize(&cluster) == 0);
@@ -192,6 +199,33 @@ static void NoLeader(void) {
          Server(B)->current_term);
 }
 
+static void Cut(unsigned i, unsigned j) { Drop(i, j), Drop(j, i); }
+
+// The single-server membership bug that Diego Ongaro published in 2015.
+static void EarlyChange(void) {
+  Start(4);
+  WAIT_UNTIL(Leads(A));
+  Wait(200);
+  Cut(A, B), Cut(A, C), Cut(A, D);
+  REQUIRE(raft_remove(Server(A), NewChange(), D + 1, NULL) == 0);
+  WAIT_UNTIL(Leads(B));
+
+  // B and D are a quorum of B, C and D.
+  Cut(C, B), Cut(C, D);
+  REQUIRE(raft_remove(Server(B), NewChange(), A + 1, NULL) == 0);
+  Write(B, 'y');
+  WAIT_UNTIL(acknowledged == 1);
+
+  // A and C are a quorum of A, B and C.
+  raft_fixture_kill(&cluster, B);
+  Pass(A, C), Pass(C, A);
+  WAIT_UNTIL(Leads(A));
+  Write(A, 'z');
+  WAIT_UNTIL(acknowledged == 2);
+  printf("  B acknowledged y; A then applied %s\n", applied[A]);
+  REQUIRE(strcmp(applied[B], "y") == 0 && strcmp(applied[A], "z") == 0);
+}
+
 static void ExitOnCrash(int) {
   static const char kText[] = "  the server crashed with SIGSEGV\n";
   _exit(write(STDOUT_FILENO, kText, sizeof kText - 1) < 0);
@@ -204,7 +238,7 @@ static void CompactedAppend(void) {
   Drop(C, A);  // A keeps probing C after index 1.
   WAIT_UNTIL(Leads(A));
   Write(A, 'x'), Write(A, 'y');
-  WAIT_UNTIL(Server(C)->log.offset > 0);
+  WAIT_UNTIL(Server(C)->LOG_OFFSET > 0);
   Wait(300);
 
   // C rejects the probe, having compacted index 1. A then sends the log from
@@ -222,7 +256,7 @@ static void CompactedAppend(void) {
 static void RollbackCrash(void) {
   Start(3);
   WAIT_UNTIL(Leads(A));
-  while (Server(A)->log.offset == 0) {  // Until the configuration is compacted.
+  while (Server(A)->LOG_OFFSET == 0) {  // Until the configuration is compacted.
     for (int i = 0; i < 100; ++i) Write(A, '\0');
     Wait(200);
   }
@@ -241,12 +275,11 @@ int main(int argc, char** argv) {
   static const struct {
     const char* name;
     void (*run)(void);
-  } kBugs[] = {{"lost-entry", LostEntry},
-               {"old-term-commit", OldTermCommit},
-               {"two-leaders", TwoLeaders},
-               {"no-leader", NoLeader},
-               {"compacted-append", CompactedAppend},
-               {"rollback-crash", RollbackCrash}};
+  } kBugs[] = {
+      {"lost-entry", LostEntry},        {"old-term-commit", OldTermCommit},
+      {"two-leaders", TwoLeaders},      {"no-leader", NoLeader},
+      {"early-change", EarlyChange},    {"compacted-append", CompactedAppend},
+      {"rollback-crash", RollbackCrash}};
   int passed = 0, failed = 0;
   setvbuf(stdout, NULL, _IONBF, 0);
   setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});

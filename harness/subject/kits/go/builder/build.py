@@ -19,6 +19,10 @@ from . import lab, overlay
 from .overlay import GO_VERSION, BuildError
 
 KIT = overlay.HERE.parent
+HOW_TO_GET_GO = f"""\
+With Go 1.21 or later, run this first:  export GOTOOLCHAIN=go{GO_VERSION}.3
+Or install it, and pass --go go-{GO_VERSION}/bin/go:
+  micromamba create -p ./go-{GO_VERSION} -c conda-forge go-nocgo={GO_VERSION}"""
 
 
 class Go:
@@ -26,11 +30,17 @@ class Go:
 
     def __init__(self, program: str, package: pathlib.Path, scratch: pathlib.Path) -> None:
         self.program, self.package = program, package
-        self.environment = {**os.environ, "CGO_ENABLED": "0", "GOTOOLCHAIN": "local"}
+        self.environment = {**os.environ, "CGO_ENABLED": "0"}
+        # The user may select a version, but no go.mod may.
+        if not os.environ.get("GOTOOLCHAIN", "").startswith("go"):
+            self.environment["GOTOOLCHAIN"] = "local"
         version = self.run("version", folder=scratch)
-        if not re.search(rf" go{re.escape(GO_VERSION)}(\.\d+)? ", version):
+        found = re.search(rf" go({re.escape(GO_VERSION)}(\.\d+)?) ", version)
+        if not found:
             raise BuildError(f"the kit for threads supports only Go {GO_VERSION}, but {program} is "
-                             f"'{version.strip()}'; name another with --go")
+                             f"'{version.strip()}'.\n{HOW_TO_GET_GO}")
+        self.version = found[1]
+        self.goroot = self.use_goroot(scratch)
         module = next((folder for folder in (package, *package.parents)
                        if (folder / "go.mod").is_file()), None)
         if module and os.environ.get("GO111MODULE") != "off":
@@ -40,8 +50,21 @@ class Go:
             self.kit = scratch / "gopath/src/raftproof/subject"
             self.use_gopath(scratch / "gopath")
 
+    def use_goroot(self, scratch: pathlib.Path) -> pathlib.Path:
+        """An overlay cannot replace files in the module cache, where GOTOOLCHAIN
+        puts a Go. A link gives those files another path."""
+        goroot, cache = map(pathlib.Path,
+                            self.run("env", "GOROOT", "GOMODCACHE", folder=scratch).splitlines())
+        if not cache.is_absolute() or not goroot.resolve().is_relative_to(cache.resolve()):
+            return goroot
+        link = scratch / "goroot"
+        link.symlink_to(goroot)
+        self.program = str(goroot / "bin/go")
+        self.environment |= {"GOROOT": str(link), "GOTOOLCHAIN": "local"}
+        return link
+
     def use_workspace(self, modules: set[pathlib.Path], scratch: pathlib.Path) -> None:
-        lines = [f"go {GO_VERSION}.0", *(f"use {json.dumps(str(one))}" for one in sorted(modules))]
+        lines = [f"go {self.version}", *(f"use {json.dumps(str(one))}" for one in sorted(modules))]
         (scratch / "go.work").write_text("\n".join(lines) + "\n", encoding="utf-8")
         self.environment |= {"GO111MODULE": "on", "GOWORK": str(scratch / "go.work")}
 
@@ -62,7 +85,7 @@ class Go:
                                   stdout=subprocess.PIPE)
         except OSError as error:
             raise BuildError(f"cannot run {self.program}: {error.strerror}; "
-                             f"the kit for threads needs Go {GO_VERSION}") from None
+                             f"the kit for threads needs Go {GO_VERSION}.\n{HOW_TO_GET_GO}") from None
         if done.returncode != 0:
             raise BuildError(f"`go {arguments[0]}` failed")
         return done.stdout
@@ -83,7 +106,7 @@ def build(options: argparse.Namespace, scratch: pathlib.Path) -> None:
     if not any(package.glob("*.go")):
         raise BuildError(f"{options.package} is no folder with Go files")
     go = Go(options.go, package, scratch)
-    texts = overlay.edited_sources(pathlib.Path(go.run("env", "GOROOT").strip()))
+    texts = overlay.edited_sources(go.goroot)
     texts[go.kit / "threads/runtime.go"] = (overlay.HERE / "bindings.go.txt").read_text("utf-8")
     *imported, own = go.packages()
     target = "."

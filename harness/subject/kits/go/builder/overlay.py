@@ -10,7 +10,8 @@ import pathlib
 GO_VERSION = "1.26"
 HERE = pathlib.Path(__file__).resolve().parent
 # New files of the standard library, and their sources in this folder.
-ADDITIONS = {"runtime/subject.go": "runtime.go.txt", "encoding/gob/subject.go": "gob.go.txt"}
+ADDITIONS = {"runtime/subject.go": "runtime.go.txt", "encoding/gob/subject.go": "gob.go.txt",
+             "context/subject.go": "context.go.txt", "sync/subject.go": "pool.go.txt"}
 IMPORT_RUNTIME = '; import "runtime"'
 
 
@@ -28,6 +29,21 @@ EDITS = (
     # expire at the same time.
     ("runtime/select.go", "cheaprandn(uint32(norder + 1))", "subjectRand() % uint64(norder+1)"),
     ("runtime/time.go", "t.rand = cheaprand()", "t.rand = uint32(subjectRand())"),
+    # A select orders its channels, and a context its children, by their addresses.
+    after("runtime/chan.go", "\tbubble   *synctestBubble", "; serial uintptr"),
+    after("runtime/chan.go", "\tc.elemtype = elem", "; c.serial = subjectChannels.Add(1)"),
+    ("runtime/select.go", "return uintptr(unsafe.Pointer(c))", "return c.serial"),
+    ("context/context.go", "children map[canceler]struct{}", "children map[canceler]uint64"),
+    ("context/context.go", "make(map[canceler]struct{})", "make(map[canceler]uint64)"),
+    ("context/context.go", "p.children[child] = struct{}{}",
+     "p.children[child] = subjectChildren.Add(1)"),
+    ("context/context.go", "for child := range c.children {",
+     "for _, child := range subjectOldestFirst(c.children) {"),
+    # A pool must not pass a timer or a channel to another node.
+    after("runtime/synctest.go", "type synctestBubble struct {", " pools any"),
+    after("sync/pool.go", "func (p *Pool) Put(x any) {", " if p.subjectPut(x) { return }"),
+    after("sync/pool.go", "func (p *Pool) Get() any {",
+          " if x, inBubble := p.subjectGet(); inBubble { return x }"),
     # Bubbles need the timers of Go 1.23, whichever version go.mod names.
     after("runtime/runtime1.go", "\tparsegodebug(godebugDefault, nil)",
           '; parsegodebug("asynctimerchan=0", nil)'),

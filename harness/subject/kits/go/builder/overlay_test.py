@@ -72,7 +72,7 @@ class Command(FolderCase):
             go.write_text(f"#!/bin/sh\necho go version go{version} linux/amd64\n")
             go.chmod(0o755)
             self.assertRegex(self.refusal(EXAMPLE / "lab", "--go", go),
-                             f"supports only Go 1.26, but .*go{version}")
+                             f"(?s)supports only Go 1.26, but .*go{version}.*GOTOOLCHAIN=go1.26")
         self.assertIn("needs Go 1.26", self.refusal(EXAMPLE / "lab", "--go", self.folder / "none"))
 
     def test_a_folder_without_go_files_is_refused(self):

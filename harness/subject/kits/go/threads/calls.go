@@ -45,7 +45,11 @@ func (c *calls) call(peer uint64, method string, args, reply any) bool {
 	id, done := c.lastID, make(chan []byte, 1)
 	c.open[id] = openCall{peer, done}
 	method = method[strings.LastIndex(method, ".")+1:]
-	c.host.Send(peer, pack(id, method, args), requestLabels(method, reflect.ValueOf(args)))
+	labels, text := requestLabels(method, reflect.ValueOf(args)), ""
+	if labels.Kind == "other" {
+		text = describeMessage(method+" request", reflect.ValueOf(args))
+	}
+	c.host.SendAs(peer, pack(id, method, args), labels, text)
 	timer := time.AfterFunc(c.timeout, func() { c.end(id, nil) })
 	body := <-done
 	timer.Stop()
@@ -80,7 +84,8 @@ func (c *calls) serve(from, id uint64, method string, body []byte, service any) 
 	decode(body, args.Interface())
 	request := requestLabels(method, args)
 	handler.Call([]reflect.Value{args.Elem(), reply})
-	c.host.Send(from, pack(id, "", reply.Interface()), replyLabels(request, reply))
+	c.host.SendAs(from, pack(id, "", reply.Interface()), replyLabels(request, reply),
+		describeMessage(method+" reply", reply))
 }
 
 func (c *calls) lost(r subject.Request) {

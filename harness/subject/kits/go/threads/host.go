@@ -3,6 +3,7 @@ package threads
 import (
 	"bytes"
 	"encoding/binary"
+	"reflect"
 	"time"
 
 	"raftproof/subject"
@@ -17,6 +18,7 @@ type Host struct {
 	base            *subject.Host
 	calls           *calls
 	machine         machine
+	reader          reader
 	state, snapshot []byte
 }
 
@@ -26,6 +28,7 @@ const timeoutsOfACall = 4
 func newHost(base *subject.Host, electionTimeout time.Duration) *Host {
 	h := &Host{Me: int(base.ID) - 1, Size: len(base.Voters), base: base,
 		calls:   newCalls(base, timeoutsOfACall*electionTimeout),
+		reader:  reader{host: base},
 		machine: machine{host: base, waiting: map[int64][]uint64{}}}
 	for _, record := range base.Disk {
 		h.replay(record)
@@ -69,10 +72,24 @@ func (h *Host) Load() (state, snapshot []byte) {
 
 // Apply applies a committed command, and responds to the client that proposed it
 // on this node. If it returns a snapshot, give that to the Raft.
-func (h *Host) Apply(command int64) (snapshot []byte) { return h.machine.apply(command) }
+func (h *Host) Apply(command int64) (snapshot []byte) { return h.ApplyAt(command, 0, 0) }
+
+// ApplyAt is Apply with the arguments of subject.Host.ApplyAt.
+func (h *Host) ApplyAt(command int64, index, skipped uint64) (snapshot []byte) {
+	return h.machine.apply(command, index, skipped)
+}
 
 // Restore replaces the state machine, which is empty at each start.
 func (h *Host) Restore(snapshot []byte) { h.base.Restore(snapshot) }
+
+// RestoreAt is Restore with the snapshot's last log index.
+func (h *Host) RestoreAt(snapshot []byte, index uint64) { h.base.RestoreAt(snapshot, index) }
+
+// ReadApplied calls apply for each message of an unbuffered channel, until that
+// is closed. With Adapter.SlowApply, the harness sometimes pauses it.
+func (h *Host) ReadApplied(channel reflect.Value, apply func(message reflect.Value)) {
+	h.reader.run(channel, apply)
+}
 
 // Atomically runs f, which must not block, without delays and without locking
 // any mutex.
@@ -90,10 +107,15 @@ type machine struct {
 	snapshotIsDue bool
 }
 
-func (m *machine) propose(call uint64, command int64, propose func(int64) bool) {
+func (m *machine) propose(call uint64, command int64, node Node) {
 	// The command may be applied before propose returns.
 	m.waiting[command] = append(m.waiting[command], call)
-	if propose != nil && propose(command) {
+	if node.ProposeAt != nil {
+		if index, isAccepted := node.ProposeAt(command); isAccepted {
+			m.host.Accept(call, index)
+			return
+		}
+	} else if node.Propose != nil && node.Propose(command) {
 		return
 	}
 	for i, open := range m.waiting[command] {
@@ -105,8 +127,8 @@ func (m *machine) propose(call uint64, command int64, propose func(int64) bool) 
 	}
 }
 
-func (m *machine) apply(command int64) (snapshot []byte) {
-	position := m.host.Apply(command)
+func (m *machine) apply(command int64, index, skipped uint64) (snapshot []byte) {
+	position := m.host.ApplyAt(command, index, skipped)
 	for _, call := range m.waiting[command] {
 		m.host.Answer(call, position)
 	}

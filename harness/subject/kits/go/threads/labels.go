@@ -1,6 +1,7 @@
 package threads
 
 import (
+	"fmt"
 	"reflect"
 	"strings"
 
@@ -69,4 +70,28 @@ func replyLabels(request subject.Labels, reply reflect.Value) subject.Labels {
 	}
 	// Many handlers fill in the reply's term before they adopt the request's.
 	return subject.Labels{Kind: request.Kind + "_reply", Term: request.Term, Index: request.Last}
+}
+
+// describeMessage lists the numbers and booleans that are sent, after the name.
+func describeMessage(name string, value reflect.Value) string {
+	for value.Kind() == reflect.Pointer {
+		value = value.Elem()
+	}
+	var fields []string
+	for i := 0; value.Kind() == reflect.Struct && i < value.NumField(); i++ {
+		one, declared := value.Field(i), value.Type().Field(i)
+		switch {
+		case !declared.IsExported():
+		case one.CanInt():
+			fields = append(fields, fmt.Sprint(declared.Name, " ", one.Int()))
+		case one.CanUint():
+			fields = append(fields, fmt.Sprint(declared.Name, " ", one.Uint()))
+		case one.Kind() == reflect.Bool:
+			fields = append(fields, fmt.Sprint(declared.Name, " ", one.Bool()))
+		}
+	}
+	if len(fields) == 0 {
+		return name
+	}
+	return name + " (" + strings.Join(fields, ", ") + ")"
 }

@@ -49,12 +49,14 @@ func (m *member) Handle(r subject.Request) {
 	default:
 		due := m.delays.begin(r)
 		m.bubble.Run(func() {
+			m.host.reader.before(r)
 			m.handle(r)
 			waitUntilIdle()
 			for _, one := range due {
 				m.delays.resume(one)
 				waitUntilIdle()
 			}
+			m.host.reader.after(r)
 			go m.observe()
 		})
 	}
@@ -73,7 +75,7 @@ func (m *member) handle(r subject.Request) {
 	case "lost":
 		m.host.calls.lost(r)
 	case "call":
-		go m.host.machine.propose(r.Call, r.Command, m.node.Propose)
+		go m.host.machine.propose(r.Call, r.Command, m.node)
 	case "compact":
 		m.host.machine.snapshotIsDue = true
 	}

@@ -22,6 +22,8 @@ type Adapter struct {
 	Log bool
 	// Snapshots is true if the adapter passes on the snapshots of Host.Apply.
 	Snapshots bool
+	// SlowApply is true if the adapter calls Host.ReadApplied.
+	SlowApply bool
 	// Start starts a node, also after a crash.
 	Start func(*Host) Node
 }
@@ -33,6 +35,8 @@ type Node struct {
 	Service any
 	// Propose returns false if the node refuses the command.
 	Propose func(command int64) bool
+	// ProposeAt replaces Propose if the Raft returns the command's log index.
+	ProposeAt func(command int64) (index uint64, isAccepted bool)
 	// Status runs while all other goroutines are blocked, and passes through
 	// mutexes. If it blocks on anything else, the previous status is repeated.
 	Status func(*subject.Status)
@@ -64,6 +68,9 @@ func describe(adapter Adapter, timeout time.Duration) subject.Adapter {
 		New: func(host *subject.Host) subject.Node { return newMember(adapter, host, timeout) }}
 	if adapter.Log {
 		described.Can = append(described.Can, "log")
+	}
+	if adapter.SlowApply {
+		described.Can = append(described.Can, "slow_apply")
 	}
 	if adapter.Snapshots {
 		described.Can = append(described.Can, "compact")

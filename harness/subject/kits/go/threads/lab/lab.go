@@ -19,13 +19,6 @@ type raft interface {
 	Start(command any) (index, term int, isLeader bool)
 }
 
-type snapshotter interface{ Snapshot(index int, data []byte) }
-
-// In the labs of 2021 and 2022.
-type installer interface {
-	CondInstallSnapshot(term, index int, data []byte) bool
-}
-
 // logReporter is optional. `first` is the index of terms[0] and commands[0].
 type logReporter interface {
 	RaftproofLog() (commit, first int, terms []int, commands []any)
@@ -42,7 +35,8 @@ func Main(name string, makeRaft any, hasLog bool) {
 	}
 	_, snapshots := maker.Type().Out(0).MethodByName("Snapshot")
 	threads.Main(threads.Adapter{Name: name, Applies: subject.AtMostOnce, Log: hasLog, Snapshots: snapshots,
-		Start: func(host *threads.Host) threads.Node { return start(maker, host, hasLog) }})
+		SlowApply: true,
+		Start:     func(host *threads.Host) threads.Node { return start(maker, host, hasLog) }})
 }
 
 func isMake(f reflect.Type) bool {
@@ -69,15 +63,11 @@ func start(maker reflect.Value, host *threads.Host, hasLog bool) threads.Node {
 	if _, snapshot := host.Load(); snapshot != nil {
 		host.Restore(snapshot)
 	}
-	go func() {
-		for message, ok := applied.Recv(); ok; message, ok = applied.Recv() {
-			apply(message, r, host)
-		}
-	}()
+	go host.ReadApplied(applied, (&service{raft: r, host: host}).apply)
 	return threads.Node{Service: r,
-		Propose: func(command int64) bool {
-			_, _, isLeader := r.Start(int(command))
-			return isLeader
+		ProposeAt: func(command int64) (uint64, bool) {
+			index, _, isLeader := r.Start(int(command))
+			return logIndex(index), isLeader
 		},
 		Status: func(s *subject.Status) { status(r, s) }}
 }
@@ -117,25 +107,6 @@ func newPersister(pointer reflect.Type, host *threads.Host) reflect.Value {
 		host.Atomically(func() { host.Save(persister.ReadRaftState(), persister.ReadSnapshot()) })
 	}))
 	return value
-}
-
-func apply(message reflect.Value, r raft, host *threads.Host) {
-	number := func(name string) int { return int(message.FieldByName(name).Int()) }
-	if valid := message.FieldByName("SnapshotValid"); valid.IsValid() && valid.Bool() {
-		data := message.FieldByName("Snapshot").Bytes()
-		if installer, ok := r.(installer); !ok ||
-			installer.CondInstallSnapshot(number("SnapshotTerm"), number("SnapshotIndex"), data) {
-			host.Restore(data)
-		}
-		return
-	}
-	command := commandOf(message.FieldByName("Command").Interface())
-	if !message.FieldByName("CommandValid").Bool() || command == subject.NoCommand {
-		return
-	}
-	if snapshot := host.Apply(command); snapshot != nil {
-		r.(snapshotter).Snapshot(number("CommandIndex"), snapshot)
-	}
 }
 
 // Clients propose positive ints. Anything else is the Raft's own entry.
