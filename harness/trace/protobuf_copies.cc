@@ -43,7 +43,7 @@ std::string ProtobufOf(const std::string& file) {
   void* const handle =
       dlopen(file.empty() ? nullptr : file.c_str(), RTLD_LAZY | RTLD_NOLOAD);
   if (handle == nullptr) return "";
-  void* const address = dlsym(handle, kProtobufSymbol);
+  const void* const address = dlsym(handle, kProtobufSymbol);
   Dl_info found{};
   std::string path;
   if (address != nullptr && dladdr(address, &found) != 0) {

@@ -271,20 +271,45 @@ static void RollbackCrash(void) {
   REQUIRE(!"the server crashed");
 }
 
+// Only in version 0.22, so it runs only by its name.
+static void SecondSnapshot(void) {
+  Start(3);
+  for (unsigned i = A; i <= C; ++i) {
+    raft_set_snapshot_threshold(Server(i), 3);
+    raft_set_snapshot_trailing(Server(i), 1);
+  }
+  WAIT_UNTIL(Leads(A));
+  Wait(200);
+  Write(A, 'x'), Write(A, 'y');
+  WAIT_UNTIL(Server(C)->last_stored == 3);
+  raft_fixture_set_disk_latency(&cluster, C, 5000);
+  WAIT_UNTIL(strlen(applied[C]) == 2);  // C begins its own snapshot.
+
+  Cut(A, C), Cut(B, C);
+  for (int i = 0; i < 8; ++i) Write(A, 'z'), Wait(50);
+  Pass(A, C), Pass(C, A);
+  signal(SIGSEGV, ExitOnCrash);
+  Wait(10000);
+  REQUIRE(!"the server crashed");
+}
+
 int main(int argc, char** argv) {
   static const struct {
     const char* name;
     void (*run)(void);
   } kBugs[] = {
-      {"lost-entry", LostEntry},        {"old-term-commit", OldTermCommit},
-      {"two-leaders", TwoLeaders},      {"no-leader", NoLeader},
-      {"early-change", EarlyChange},    {"compacted-append", CompactedAppend},
-      {"rollback-crash", RollbackCrash}};
+      {"lost-entry", LostEntry},         {"old-term-commit", OldTermCommit},
+      {"two-leaders", TwoLeaders},       {"no-leader", NoLeader},
+      {"early-change", EarlyChange},     {"compacted-append", CompactedAppend},
+      {"rollback-crash", RollbackCrash}, {"second-snapshot", SecondSnapshot}};
   int passed = 0, failed = 0;
   setvbuf(stdout, NULL, _IONBF, 0);
   setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
   for (size_t i = 0; i < sizeof kBugs / sizeof *kBugs; ++i) {
-    if (argc > 1 && strcmp(argv[1], kBugs[i].name) != 0) continue;
+    if (argc > 1 ? strcmp(argv[1], kBugs[i].name) != 0
+                 : kBugs[i].run == SecondSnapshot) {
+      continue;
+    }
     printf("%s\n", kBugs[i].name);
     const pid_t child = fork();
     if (child == 0) kBugs[i].run(), exit(0);
