@@ -5,6 +5,7 @@
 #include <array>
 #include <bit>
 #include <charconv>
+#include <ranges>
 #include <optional>
 
 #include "raft/describe/name.h"
@@ -131,14 +132,18 @@ std::string Describe(const Action& action) {
   return action.until_idle ? text + " until_idle" : text;
 }
 
+std::vector<std::string_view> WordsOfAction(std::string_view text) {
+  std::vector<std::string_view> words;
+  for (const auto word : std::views::split(text, ' ')) {
+    if (!word.empty()) words.emplace_back(word.begin(), word.end());
+  }
+  return words;
+}
+
 raft::Result<Action> ParseAction(std::string_view text) {
   Action action;
   bool first = true;
-  while (!text.empty()) {
-    const size_t space = std::min(text.find(' '), text.size());
-    const std::string_view word = text.substr(0, space);
-    text.remove_prefix(std::min(space + 1, text.size()));
-    if (word.empty()) continue;
+  for (const std::string_view word : WordsOfAction(text)) {
     if (first) {
       first = false;
       uint64_t verb = 1;

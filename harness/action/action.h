@@ -7,6 +7,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "harness/world/network.h"
 #include "raft/base/error.h"
@@ -157,6 +158,8 @@ std::string Describe(const Action& action);
 
 // The reverse. kBadBytes, saying what was expected, for anything else.
 raft::Result<Action> ParseAction(std::string_view text);
+// The parts of `text` between spaces.
+std::vector<std::string_view> WordsOfAction(std::string_view text);
 
 std::string_view Name(Verb verb);
 

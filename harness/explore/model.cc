@@ -10,6 +10,9 @@
 #include <ranges>
 #include <system_error>
 
+#include "harness/action/named/storage_faults.h"
+#include "harness/action/named/tables.h"
+
 namespace harness {
 namespace {
 
@@ -64,7 +67,7 @@ constexpr auto kBounds = std::to_array<Bound>({
     {"propose_anywhere", Of<&Model::propose_anywhere>, 0, 1,
      "also send proposals to followers", kSwitchNames},
     {"failure_option", Of<&Model::failure_option>, 0, 255,
-     "the fault that `failures` injects, as the option of the action fail"},
+     "the fault that `failures` injects, such as 'cut_file file=7', or the option of the action fail"},
     {"change_voters", Of<&Model::change_voters>, 0, 255,
      "the voters after a membership change, like 2,3,4; none tries all "
      "single-node changes",
@@ -145,6 +148,25 @@ raft::Result<void> SetGoals(Model& model, std::string_view list) {
   return {};
 }
 
+// The model does not know its backend yet, so a subject's faults count too.
+raft::Result<void> SetFault(Model& model, std::string_view text) {
+  auto fault = ParseAction(text, SubjectFaults());
+  if (!fault) fault = ParseAction(text, ActionsOf(model.setup, nullptr));
+  if (!fault) {
+    return Wrong(fmt::format("failure_option: {} (set `drive` first)",
+                             fault.error().detail));
+  }
+  if (*fault != Action{.verb = Verb::kFail, .option = fault->option} ||
+      fault->option > kMostOfABudget) {
+    return Wrong(fmt::format(
+        "failure_option: the model checker cannot inject '{}'; name a fault "
+        "without a node, and with smaller parameters",
+        text));
+  }
+  model.failure_option = fault->option;
+  return {};
+}
+
 // What is expected is no bound, and has no range.
 raft::Result<bool> SetExpected(Model& model, std::string_view name,
                                std::string_view value) {
@@ -197,6 +219,8 @@ raft::Result<void> Set(Model& model, std::string_view assignment) {
   const std::string_view name = Trimmed(assignment.substr(0, equals));
   const std::string_view value = Trimmed(assignment.substr(equals + 1));
   if (name == "goals") return SetGoals(model, value);
+  if (name == "failure_option" && IsWord(value.substr(0, 1)) && !Number(value.substr(0, 1)))
+    return SetFault(model, value);
   const auto expected = SetExpected(model, name, value);
   if (!expected) return std::unexpected(expected.error());
   if (*expected) return {};

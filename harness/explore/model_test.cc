@@ -70,6 +70,18 @@ TEST(Model, ReadsNamedValuesAndStoresNumbers) {
             "one node (node1 to node8) or a bit mask (0 to 255), not 'all'");
 }
 
+TEST(Model, TakesAFaultByItsName) {
+  const auto model =
+      ParseModel("drive=node\nfailure_option=cut_file file=7\n", "m");
+  ASSERT_TRUE(model.has_value()) << model.error().Text();
+  EXPECT_EQ(model->failure_option, 135U);
+  EXPECT_TRUE(ErrorOf("failure_option=cut_file").contains("set `drive` first"));
+  for (const std::string fault : {"cut_file node=2", "tick"}) {
+    EXPECT_TRUE(ErrorOf("drive=node\nfailure_option=" + fault)
+                    .contains("cannot inject"));
+  }
+}
+
 TEST(Model, AFileThatIsNotThereIsNamed) {
   const auto model = ReadModel("/nowhere/x.model");
   ASSERT_FALSE(model.has_value());

@@ -78,7 +78,7 @@ struct ShownMessage {
   std::vector<size_t> entries;  // Positions in Frames::entries.
   raft::Index snapshot = 0;     // Its last index; 0: none.
   raft::Index last = 0;         // Of a subject: the label `last`.
-  std::string text;             // Of a subject: the label `text`.
+  std::string text;             // See Host::TextOf.
   uint64_t sent = 0;            // The step; of a copy, where it was made.
   uint64_t ended = 0;           // The step; 0 while in flight.
   Fate fate = Fate::kInFlight;

@@ -54,10 +54,12 @@ ShownMessage LabelsOf(const World& world, const raft::Message& message) {
   labels.term = message.term;
   labels.index = message.index;
   labels.reject = message.reject;
-  // Without its fields, so that the repeats of a message are alike.
-  const std::string text = HostOf(world).TextOf(message);
-  if (message.type == raft::MessageType::kProp)
+  if (labels.kind != raft::MessageKind::kCore ||
+      message.type == raft::MessageType::kProp) {
+    // Without a subject's fields, so that the repeats of a message are alike.
+    const std::string text = HostOf(world).TextOf(message);
     labels.text = text.substr(0, text.find(" ("));
+  }
   if (world.can(Capability::kLabels)) {
     labels.last = message.reject_hint;
   } else if (message.snapshot != nullptr) {

@@ -40,7 +40,7 @@ const NodeMessageWords* FindNodeMessage(const ShownMessage& message) {
       {kDigest, "Digest {}", "state digest of entry {}"},
       {kChunk, "Chunk byte {}", "snapshot chunk at byte offset {} (term {})"},
       {kChunkReply, "ChunkResp byte {}",
-       "reply to the snapshot chunk at byte offset {} (term {})"},
+       "reply to the snapshot chunk at byte offset {} (term {}; {})"},
   });
   const auto found =
       std::ranges::find(kWords, message.kind, &NodeMessageWords::kind);
@@ -170,7 +170,7 @@ bool IsOfNode(const ShownMessage& message) {
 std::string Phrase(const ShownMessage& message, const Frames& frames) {
   if (const NodeMessageWords* words = FindNodeMessage(message)) {
     return fmt::format(fmt::runtime(words->phrase), message.index,
-                       message.term);
+                       message.term, message.text);
   }
   if (frames.can(Capability::kLabels)) return SubjectPhrase(message, frames);
   const bool no = message.reject;

@@ -18,14 +18,6 @@ std::unexpected<raft::Error> BadAction(std::string why) {
   return raft::Fail(raft::ErrorCode::kBadBytes, std::move(why));
 }
 
-std::vector<std::string_view> WordsOfAction(std::string_view text) {
-  std::vector<std::string_view> words;
-  for (const auto word : std::views::split(text, ' ')) {
-    if (!word.empty()) words.emplace_back(word.begin(), word.end());
-  }
-  return words;
-}
-
 std::string ValuesOf(const Parameter& parameter) {
   if (!parameter.choices.empty()) {
     return fmt::to_string(fmt::join(parameter.choices, "|"));

@@ -100,6 +100,8 @@ class ClusterHost final : public WorkloadHost {
   raft::MessageKind KindOf(const raft::Message& label) const override {
     return raft::KindOf(live_->run.packets[label.vote].message);
   }
+  // What a reply to a chunk asks for.
+  std::string TextOf(const raft::Message& label) const override;
   std::span<const uint64_t> commands() const override {
     return std::span(live_->run.ledger.list()).first(commands_);
   }

@@ -87,7 +87,9 @@ TEST(NodeExplanation, ChunksAndTheirRepliesHaveByteOffsets) {
   for (const char* sentence :
        {"sends a snapshot chunk at byte offset 40 (term 2) to node 3",
         "Node 3 receives node 1's snapshot chunk at byte offset 0 (term 2)",
-        "sends a reply to the snapshot chunk at byte offset 40 (term 2)"}) {
+        "sends a reply to the snapshot chunk at byte offset 0 (term 2; asks "
+        "for offset 40)",
+        "(term 2; needs no more)"}) {
     EXPECT_TRUE(story.contains(sentence)) << story;
   }
   EXPECT_FALSE(story.contains("index 40")) << story;

@@ -1,7 +1,7 @@
 """The adapter's side of Raftproof's subject protocol, version 1.
 
 Copy this file next to your adapter, subclass Node and call serve(). See
-testing-your-raft.md and subject-protocol.md in the manual.
+adapters.md and subject-protocol.md in the manual.
 
 Import this module first. The import reserves standard input and output for the
 protocol: anything else that the process prints goes to standard error.
