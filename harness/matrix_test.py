@@ -147,8 +147,8 @@ class OnEveryBackend(Engines):
             limit = (("--runs=1", "--seed", found["violation"]["seed"]) if "runs" in found
                      else ("--states", 2 * found["states"]))
             again = self.search([0, 1, 3], *words, *limit, "--ignore", known)
-            self.assertEqual(set(again["ignored"]) - {*found["ignored"], "progress (in some runs)"},
-                             {known})
+            others = {*found["ignored"], *again["missing_inputs"], "progress (in some runs)"}
+            self.assertEqual(set(again["ignored"]) - others, {known})
             self.assertNotEqual((again.get("violation") or {}).get("signature"), known)
 
 

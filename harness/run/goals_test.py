@@ -295,7 +295,8 @@ class GoalsTest(unittest.TestCase):
     def test_a_subject_reaches_every_goal_that_applies_to_it(self):
         report = self.report("--runs=200", SUBJECT)
         self.assertEqual(report["not_reached"], [])
-        self.assertEqual(report["ignored"], [])
+        # Its adapter shows no log indexes.
+        self.assertEqual(report["ignored"], ["applied_indexes_match"])
         self.assertLessEqual(
             {"snapshot installed", "learner promoted", "transfer done"},
             reached(report),
