@@ -49,7 +49,7 @@ class BuildRulesTest(scratch.ScratchTest):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        call(ROOT, "ci/setup", "--build")
+        call(ROOT, "ci/setup", "--fuzz")
         shutil.copy(ROOT / ".bazelrc.toolchain", cls.checkout)
         cls.expunge_afterwards(cls.checkout, ["bazel"])
 
@@ -90,16 +90,15 @@ class BuildRulesTest(scratch.ScratchTest):
                 "hunt": both, "install": both, "fuzz": both, "fuzz-cluster": both,
                 "fuzz-fast": both, "fuzz-cluster-fast": both}.items():
             with self.subTest(config):
-                self.bazel("build", f"--config={config}", "--copt=-DRAFTPROOF_REQUIRE_PCH",
-                           "--output_groups=compilation_outputs", *labels)
+                self.bazel("build", f"--config={config}", "--copt=-DRAFTPROOF_REQUIRE_PCH", *labels)
 
     def test_a_precompiled_header_follows_bazelrc(self):
         options = (self.checkout / ".bazelrc").read_text()
         self.addCleanup(write, self.checkout, {".bazelrc": options})
         build = ("build", "--copt=-DRAFTPROOF_REQUIRE_PCH", "//sample:unit")
         self.bazel(*build)
-        self.bazel(*build, "--copt=-fno-rtti", succeeds=False)
-        write(self.checkout, {".bazelrc": options + "build --copt=-fno-rtti\n"})
+        self.bazel(*build, "--copt=-funsigned-char", succeeds=False)
+        write(self.checkout, {".bazelrc": options + "build --copt=-funsigned-char\n"})
         self.bazel(*build)
 
     def test_warnings_are_errors_only_on_request(self):
