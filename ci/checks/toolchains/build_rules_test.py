@@ -90,7 +90,9 @@ class BuildRulesTest(scratch.ScratchTest):
                 "hunt": both, "install": both, "fuzz": both, "fuzz-cluster": both,
                 "fuzz-fast": both, "fuzz-cluster-fast": both}.items():
             with self.subTest(config):
-                self.bazel("build", f"--config={config}", "--copt=-DRAFTPROOF_REQUIRE_PCH", *labels)
+                self.bazel("build", f"--config={config}", "--copt=-DRAFTPROOF_REQUIRE_PCH",
+                           *["--linkopt=-fsanitize=fuzzer-no-link"] * config.endswith("-fast"),
+                           *labels)
 
     def test_a_precompiled_header_follows_bazelrc(self):
         options = (self.checkout / ".bazelrc").read_text()
