@@ -71,10 +71,14 @@ TEST(Model, ReadsNamedValuesAndStoresNumbers) {
 }
 
 TEST(Model, TakesAFaultByItsName) {
-  const auto model =
-      ParseModel("drive=node\nfailure_option=cut_file file=7\n", "m");
-  ASSERT_TRUE(model.has_value()) << model.error().Text();
-  EXPECT_EQ(model->failure_option, 135U);
+  const auto option = [](const std::string& fault) {
+    return ParseModel("drive=node\nfailure_option=" + fault, "m")
+        .value()
+        .failure_option;
+  };
+  EXPECT_EQ(option("cut_file"), 135U);
+  EXPECT_EQ(option("cut_file file=7"), 247U);
+  EXPECT_EQ(option("135"), 135U);
   EXPECT_TRUE(ErrorOf("failure_option=cut_file").contains("set `drive` first"));
   for (const std::string fault : {"cut_file node=2", "tick"}) {
     EXPECT_TRUE(ErrorOf("drive=node\nfailure_option=" + fault)

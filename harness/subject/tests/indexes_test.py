@@ -78,9 +78,9 @@ class InputsTest(SubjectCase):
         refusal = events({"is": "refuse", "call": "$call"})
         self.assertNotIn("refused_calls_stay_out", self.missing(fake({"call": [refusal, "behave"]})))
 
-    def test_the_model_checker_counts_the_inputs_of_all_its_jobs(self):
+    def test_the_model_checker_counts_the_inputs_of_all_its_states(self):
         for proposals in 0, 1:
-            done = self.raftproof("explore", "--subject", fake({}), "--jobs=2", "--json", "--set",
+            done = self.raftproof("explore", "--subject", fake({}), "--json", "--set",
                                   "nodes=1", "timeouts=1", f"proposals={proposals}")
             self.assertEqual("answers_are_true" in json.loads(done.stdout)["missing_inputs"],
                              proposals == 0)
