@@ -97,6 +97,7 @@ ROOMS = {
     "harness/canary": _SEARCH,
     "harness/bench": _SEARCH + ["harness/lin"],
     "harness/bugs": _WORLD + ["harness/flags"],
+    "harness/supervisor": [],
     "harness/chaos": ["raft/example/kv_server"],
     "harness/compat": ["raft/example/kv_server"],
     "corpus/compat": _DRIVEN + _DURABLE + _HTTP + ["raft/cluster/http/peer", "raft/cluster/node", "raft/cluster/recording", "harness/conformance", "harness/node_sim", "harness/subject/kits/c"],

@@ -204,6 +204,9 @@ TIERS = {"nightly": {
     "chaos-mixed": Part(lambda length: chaos(length, "--subject", "mixed"),
                         "chaos tests with etcd's raftexample as members", 10,
                         output="out/chaos"),
+    "servers": Part(once("ci/run_module.sh", "ci.checks.any_server_test"),
+                    "ci/chaos --server on each description, on mutants and on known bugs",
+                    output="out/servers"),
     "stress": Part(stress, "repeat the node, transport and server tests under "
                            "ThreadSanitizer", 10),
     "canary": Part(once("ci/campaign", "canary"),

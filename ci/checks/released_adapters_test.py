@@ -28,7 +28,7 @@ NEWER = ("golang-etcd-server-dev", "golang-github-hashicorp-raft-dev", "libraft-
          "golang-github-hashicorp-go-hclog-dev", "golang-github-hashicorp-go-msgpack-dev")
 
 
-def unpack_debian_13(folder):
+def unpack_debian_13(folder, packages=NEWER):
     """Uses package lists of its own, from the system's mirror."""
     mirror = call(folder, "apt-get", "indextargets", "--format", "$(REPO_URI)",
                   "Origin: Debian", "Codename: bookworm").split()[0]
@@ -38,7 +38,7 @@ def unpack_debian_13(folder):
            f"-oDir::State::Lists={folder}/lists", f"-oDir::Cache={folder}",
            "-oDir::State::status=/dev/null")
     call(folder, *apt, "update")
-    call(folder, *apt, "download", *NEWER)
+    call(folder, *apt, "download", *packages)
     for package in folder.glob("*.deb"):
         call(folder, "dpkg-deb", "--extract", package, ".")
     return folder / "usr"

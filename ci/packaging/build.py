@@ -12,7 +12,8 @@ from harness.support.paths import ROOT
 PROGRAMS = {"raftproof": "//harness:raftproof",
             "raftproof_server": "//harness:raftproof_server",
             "kv_server": "//raft/example/kv_server:kv_server",
-            "kv": "//raft/example/kv_server:kv"}
+            "kv": "//raft/example/kv_server:kv",
+            "raftproof_supervisor": "//harness:raftproof_supervisor"}
 
 
 class PackagingError(Exception):

@@ -10,7 +10,8 @@ RUNTIME = frozenset({"ld-linux-x86-64.so.2", "libc.so.6", "libm.so.6",
                      "libgcc_s.so.1", "libstdc++.so.6"})
 OPENSSL = frozenset({"libssl.so.3", "libcrypto.so.3"})
 ALLOWED = {"raftproof": RUNTIME, "kv_server": RUNTIME | OPENSSL,
-           "kv": RUNTIME | OPENSSL, "raftproof_server": RUNTIME | OPENSSL}
+           "kv": RUNTIME | OPENSSL, "raftproof_server": RUNTIME | OPENSSL,
+           "raftproof_supervisor": RUNTIME}
 
 
 def problems_of(name: str, program: pathlib.Path) -> list[str]:

@@ -27,6 +27,7 @@ from ci.refreshing import seeds
 from ci.slurm.fake import FakeSlurm
 from harness.compat import campaign_store
 from harness.compat.releases import FIXTURES
+from harness.support.namespaces import why_forbidden
 from harness.support.paths import ROOT
 from harness.support.toolchain import tool
 
@@ -218,6 +219,15 @@ class PackageTest(unittest.TestCase):
                            "1", "--faults", "reset")
         self.assertNotRegex(done.stdout, CHECKOUT_COMMAND)
         self.assertEqual(self.report("out/chaos")["trials"], 1)
+
+    def test_chaos_tests_a_described_server(self):
+        if reason := why_forbidden():
+            self.skipTest(reason)
+        # The supervisor cannot mount its /proc if bwrap has covered parts of ours.
+        done = self.expect(0, "--bind", "/proc", "/proc",
+                           "raftproof", "chaos", "--server", "kv_server",
+                           "--runs", "1", "--seed", "1", "--trial", "4s")
+        self.assertIn("trials that ran twice with equal bytes: 1", done.stdout)
 
     def test_the_python_kit_finds_the_bug_of_its_example(self):
         shutil.copytree(self.prefix / "share/raftproof/kits/python",

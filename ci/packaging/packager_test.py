@@ -145,6 +145,6 @@ class BuiltProgramTest(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    paths = [pathlib.Path(word).resolve() for word in sys.argv[1:6]]
-    PRODUCTS = build.Products(dict(zip(build.PROGRAMS, paths)), paths[4].parent)
+    paths = [pathlib.Path(word).resolve() for word in sys.argv[1:7]]
+    PRODUCTS = build.Products(dict(zip(build.PROGRAMS, paths)), paths[5].parent)
     unittest.main(argv=sys.argv[:1], verbosity=2)

@@ -21,6 +21,7 @@ import sys
 
 from ci.testing import changed
 from harness.support import children
+from harness.support.namespaces import why_forbidden
 from harness.support.paths import ROOT
 
 
@@ -72,6 +73,9 @@ def main() -> None:
         parser.error("--base needs --changed")
     if code := subprocess.call(ROOT / "ci/setup"):
         sys.exit(code)
+    if reason := why_forbidden():
+        print("ci/test: the tests of `chaos --server` will be skipped, because this system "
+              f"forbids user namespaces or ptrace: {reason}", file=sys.stderr, flush=True)
     options, patterns = split(words)
     os.chdir(ROOT)
     if not any(ROOT.glob("bazel-out/*/testlogs/*")):

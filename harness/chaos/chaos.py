@@ -12,8 +12,11 @@ After the faults are healed, the trial checks that:
 A failing trial's logs, data and history are saved in OUT/SEED/. The reports are
 OUT/report.html, OUT/report.json and OUT/report.xml (JUnit).
 
+With --server, it tests any Linux server in virtual time. The seed then determines
+the whole trial, and a failure is minimized and repeats exactly.
+
 Exit codes: 0 no violation, 1 a violation, 2 bad usage or the test could not
-run, 3 linearizability undecided, 130 interrupted.
+run, 3 linearizability undecided or no verdict, 130 interrupted.
 """
 
 import argparse
@@ -27,9 +30,10 @@ import traceback
 
 from harness.chaos import etcd, mixed
 from harness.chaos.faults import FAULTS
-from harness.chaos.page import write_page
-from harness.chaos.report import (UNTESTED, summary, untested, write_json,
-                                  write_junit)
+from harness.chaos.page import write_reports
+from harness.chaos.report import UNTESTED, untested, verdict
+from harness.chaos.supervised import flags as server_flags
+from harness.chaos.supervised import search
 from harness.chaos.trial import SUBJECTS, Trial, members_of
 from harness.support import children, installation
 from harness.support.units import seconds
@@ -40,38 +44,38 @@ SUBJECT_FAULTS = {"etcd": etcd.FAULTS, "mixed": mixed.FAULTS}
 SUBJECT_NAMES = {"mixed": "kv_server and etcd's raftexample in one cluster"}
 
 
-def fault_names(text):
+def fault_names(text, known=FAULTS, default=FAULTS):
     """`kill,cut` are these, `-disk` all but that."""
     names = [name for name in text.split(",") if name]
     for name in names:
-        if name.lstrip("-") not in FAULTS:
+        if name.lstrip("-") not in known:
             raise argparse.ArgumentTypeError(
-                f"unknown fault '{name}'; choose from: {' '.join(FAULTS)}")
+                f"unknown fault '{name}'; choose from: {' '.join(known)}")
     left_out = {name[1:] for name in names if name.startswith("-")}
     chosen = [name for name in names if not name.startswith("-")]
-    return [name for name in chosen or FAULTS if name not in left_out]
+    return [name for name in chosen or default if name not in left_out]
 
 
 def parse(arguments=None):
     faults = "".join(f"\n  {name:10}{fault.help}"
                      for name, fault in FAULTS.items())
     parser = argparse.ArgumentParser(
-        prog=CHAOS, description=__doc__, epilog=f"faults:{faults}",
+        prog=CHAOS, description=__doc__,
+        epilog=f"faults:{faults}\n\n{server_flags.EPILOG}",
         formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("kv_server", help=argparse.SUPPRESS)
     parser.add_argument("raftproof", help=argparse.SUPPRESS)
     parser.add_argument("--build", help=argparse.SUPPRESS)  # Of kv_server.
-    parser.add_argument("--for", dest="seconds", type=seconds, default=60,
-                        metavar="TIME",
+    parser.add_argument("--for", dest="seconds", type=seconds, metavar="TIME",
                         help="total time, like 30s, 10m or 2h (default: 1m)")
     parser.add_argument("--seed", type=int, metavar="N",
                         help="seed of the first trial; the next uses N + 1 "
                              "(default: random)")
     parser.add_argument("--trial", dest="round_seconds", type=seconds,
-                        default=60, metavar="TIME",
-                        help="duration of each trial (default: 1m)")
-    parser.add_argument("--faults", type=fault_names, default=list(FAULTS),
-                        metavar="LIST",
+                        metavar="TIME",
+                        help="duration of each trial (default: 1m, or with "
+                             "--server 20 election timeouts)")
+    parser.add_argument("--faults", default="", metavar="LIST",
                         help="faults to inject, like kill,cut; --faults=-disk "
                              "means all except disk (default: all)")
     parser.add_argument("--pace", type=float, default=1, metavar="N",
@@ -97,6 +101,7 @@ def parse(arguments=None):
                              "(default: out/chaos)",
                         default=pathlib.Path(
                             os.environ.get("TEST_TMPDIR", "out"), "chaos"))
+    server_flags.add(parser)
     if not installation.HAS_CHECKOUT:  # In a checkout, ci/chaos handles it.
         parser.add_argument("--bugs", help=argparse.SUPPRESS)
     options = parser.parse_args(arguments)
@@ -116,7 +121,17 @@ def parse(arguments=None):
         parser.error("--pace must be greater than 0")
     if options.seed is None:
         options.seed = random.SystemRandom().randrange(10**6)
-    options.round_seconds = min(options.round_seconds, options.seconds)
+    try:
+        options.faults = fault_names(
+            options.faults,
+            *(server_flags.FAULT_TABLES if options.server is not None else ()))
+    except argparse.ArgumentTypeError as error:
+        parser.error(f"argument --faults: {error}")
+    server_flags.check(parser, options)
+    if options.server is not None:
+        return options
+    options.seconds = options.seconds or 60
+    options.round_seconds = min(options.round_seconds or 60, options.seconds)
     if options.record and options.subject != "kv_server":
         parser.error("--record works only with --subject kv_server")
     if options.subject == "etcd":
@@ -152,22 +167,6 @@ def again(options, seed):
             f"{members_of(options, seed)} --clients {options.clients}{chosen}")
 
 
-def headline(results):
-    numbers = summary(results)
-    fell, undecided = len(numbers["fell"]), len(numbers["undecided"])
-    trials = f"{len(results)} trial{'s' * (len(results) != 1)}"
-    return (f"Violations in {fell} of {trials}" if fell else
-            f"Linearizability undecided in {undecided} of {trials}" if undecided
-            else f"No violations in {trials}")
-
-
-def verdict(results):
-    numbers = summary(results)
-    kills = "".join(f", {count} {name}"
-                    for name, count in numbers["kills"].items())
-    return f"{headline(results)} ({numbers['seconds']:.0f} s{kills})"
-
-
 def tell(options, result):
     if not result.fell and not result.undecided:
         return
@@ -181,18 +180,6 @@ def tell(options, result):
     print(f"  rerun: {again(options, result.seed)}", flush=True)
 
 
-def write_reports(options, results):
-    line = verdict(results)
-
-    def repeat(seed):
-        return again(options, seed)
-    write_json(results, options.out / "report.json")
-    write_junit(results, options.out / "report.xml", repeat)
-    write_page(results, options.out / "report.html", headline(results), repeat,
-               SUBJECT_NAMES.get(options.subject, options.subject))
-    return line
-
-
 def run(options):
     """Runs all trials. Returns the exit code."""
     results = []
@@ -204,7 +191,9 @@ def run(options):
         for result in trials(options):
             results.append(result)
             tell(options, result)
-            line = write_reports(options, results)
+            write_reports(results, options.out, lambda seed: again(options, seed),
+                          SUBJECT_NAMES.get(options.subject, options.subject))
+            line = verdict(results)
             if result.fell and options.until_fall:
                 break
     except KeyboardInterrupt:
@@ -231,6 +220,8 @@ def trials(options):
 
 def main():
     options = parse()
+    if options.server is not None:
+        return search.run(options)
     if options.subject == "mixed":
         mixed.isolate()
     return run(options)

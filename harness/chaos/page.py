@@ -2,9 +2,12 @@
 
 import collections
 import math
+import pathlib
+from collections.abc import Callable
 
 from harness.chaos.faults import FAULTS
-from harness.chaos.report import UNTESTED, state, summary, untested
+from harness.chaos.report import (UNTESTED, headline, state, summary, untested,
+                                  write_json, write_junit)
 from harness.support.chart import Axis, chart, time_axis
 from harness.support.formatting import duration
 from harness.support.page_parts import CSS, badge, table, text
@@ -13,9 +16,10 @@ POINTS_MAX = 200  # Of a chart.
 BADGES = {"passed": ("green", "Passed"), "fell": ("red", "Failed"),
           "undecided": ("unfit", "Undecided")}
 REQUESTS = {"r": "read", "w": "write", "cas": "compare-and-set",
-            "once": "create a unique key"}
+            "once": "create a unique key", "increment": "increment"}
 OUTCOMES = {"ok": "Succeeded#", "fail": "Comparison failed#",
-            "unknown": "Outcome unknown#"}
+            "refused": "Refused#", "unknown": "Outcome unknown#"}
+FAULT_HELP = {name: fault.help for name, fault in FAULTS.items()}
 LEFTOVERS = {"holes": "holes in the log", "torn records": "torn log records",
              "missing names": "files without a directory entry"}
 
@@ -37,9 +41,13 @@ def section(result, again):
            f"{sum(result.kills.values()):,} processes killed</summary><div>")
     if result.fell:
         yield f"<p><b>Violation:</b> {text(result.fell)}</p>"
+    elif result.no_verdict:
+        yield f"<p><b>No verdict:</b> {text(result.no_verdict)}</p>"
     elif result.undecided:
         yield "<p>The checker could not decide whether the history is "
         yield "linearizable.</p>"
+    if result.explanation:
+        yield f"<pre>{text(result.explanation)}</pre>"
     yield from chart("Throughput (dashed lines mark events)", rates(result),
                      time_axis("Time"), Axis("Responses per second"),
                      marks=result.events)
@@ -51,16 +59,18 @@ def section(result, again):
     yield "</dl></div></details>"
 
 
-def totals(numbers):
+def totals(numbers, fault_help):
     """Yields the tables that have rows."""
     calls = numbers["calls"]
-    requests = [(name, *(calls.get(f"{kind} {how}", 0) for how in OUTCOMES))
+    outcomes = {how: label for how, label in OUTCOMES.items()
+                if any(call.endswith(how) for call in calls)}
+    requests = [(name, *(calls.get(f"{kind} {how}", 0) for how in outcomes))
                 for kind, name in REQUESTS.items()]
     for title, head, rows in (
             ("Faults", ("Fault", "Count#", "Description"),
-             [(name, count, FAULTS[name].help)
+             [(name, count, fault_help[name])
               for name, count in sorted(numbers["faults"].items())]),
-            ("Client requests", ("Request", *OUTCOMES.values()),
+            ("Client requests", ("Request", *outcomes.values()),
              [row for row in requests if any(row[1:])]),
             ("Killed processes", ("Cause", "Count#"), numbers["kills"].items()),
             ("Disk damage after power losses", ("Damage", "Count#"),
@@ -71,10 +81,11 @@ def totals(numbers):
             yield from table(title, head, rows)
 
 
-def page(results, verdict, again, subject):
+def page(results, verdict, again, subject, fault_help):
     numbers = summary(results)
     how = ("fell" if numbers["fell"] or untested(results) else
-           "undecided" if numbers["undecided"] else "passed")
+           "undecided" if numbers["undecided"] or numbers["no_verdict"] else
+           "passed")
     yield ('<!DOCTYPE html><html lang="en"><head><meta charset="utf-8">'
            '<meta name="viewport" content="width=device-width">'
            f"<title>{text(verdict)} – Raftproof</title><style>{CSS.read_text()}"
@@ -92,11 +103,22 @@ def page(results, verdict, again, subject):
     yield "<h2>Trials</h2>"
     for result in sorted(results, key=lambda one: state(one) == "passed"):
         yield from section(result, again)
-    yield from totals(numbers)
+    yield from totals(numbers, fault_help)
     yield ("<footer>The same totals are in report.json.</footer></main></body>"
            "</html>\n")
 
 
-def write_page(results, path, verdict, again, subject="kv_server"):
+def write_page(results, path, verdict, again, subject="kv_server",
+               fault_help=FAULT_HELP):
     """`verdict` is a line; `again(seed)` the command that repeats a trial."""
-    path.write_text("\n".join(page(results, verdict, again, subject)))
+    path.write_text("\n".join(page(results, verdict, again, subject, fault_help)))
+
+
+def write_reports(results: list, folder: pathlib.Path,
+                  again: Callable[[int], str], subject: str,
+                  fault_help: dict[str, str] = FAULT_HELP) -> None:
+    """Writes the page, and the JSON and JUnit reports beside it."""
+    write_json(results, folder / "report.json")
+    write_junit(results, folder / "report.xml", again)
+    write_page(results, folder / "report.html", headline(results), again, subject,
+               fault_help)

@@ -27,7 +27,7 @@ def untested(results):
 
 def state(result):
     return ("fell" if result.fell else
-            "undecided" if result.undecided else "passed")
+            "undecided" if result.undecided or result.no_verdict else "passed")
 
 
 def summary(results):
@@ -42,12 +42,32 @@ def summary(results):
         "fell": [{"seed": result.seed, "what": result.fell}
                  for result in results if result.fell],
         "undecided": [result.seed for result in results if result.undecided],
+        "no_verdict": [{"seed": result.seed, "why": result.no_verdict}
+                       for result in results if result.no_verdict],
         "kills": total(results, "kills"),
         "leftovers": total(results, "leftovers"),
         "faults": total(results, "faults"),
         "calls": dict(sorted(calls.items())),
         "seeds": [result.seed for result in results],
     }
+
+
+def headline(results):
+    numbers = summary(results)
+    fell, undecided = len(numbers["fell"]), len(numbers["undecided"])
+    trials = f"{len(results)} trial{'s' * (len(results) != 1)}"
+    return (f"Violations in {fell} of {trials}" if fell else
+            f"No verdict: {numbers['no_verdict'][0]['why'].splitlines()[0]}"
+            if numbers["no_verdict"] else
+            f"Linearizability undecided in {undecided} of {trials}" if undecided
+            else f"No violations in {trials}")
+
+
+def verdict(results):
+    numbers = summary(results)
+    kills = "".join(f", {count} {name}"
+                    for name, count in numbers["kills"].items())
+    return f"{headline(results)} ({numbers['seconds']:.0f} s{kills})"
 
 
 def write_json(results, path):
@@ -68,8 +88,11 @@ def write_junit(results, path, again):
                               time=f"{result.seconds:.1f}")
         if result.fell:
             xml.SubElement(case, "failure", message=result.fell).text = (
-                f"rerun: {again(result.seed)}\n" + "\n".join(
-                    f"{when:.1f} s {line}" for when, line in result.events))
+                f"rerun: {again(result.seed)}\n" + (
+                    result.explanation or "\n".join(
+                        f"{when:.1f} s {line}" for when, line in result.events)))
+        elif result.no_verdict:
+            xml.SubElement(case, "skipped", message=result.no_verdict)
         elif result.undecided:
             xml.SubElement(case, "skipped",
                            message="linearizability is undecided")

@@ -5,20 +5,18 @@ import copy
 import dataclasses
 import random
 import shutil
-import subprocess
 import time
 
 from harness.chaos import checks, lease
 from harness.chaos.clients import Client
 from harness.chaos.etcd import EtcdMembers, EtcdStore
 from harness.chaos.faults import FAULTS, PLAINTEXT_FAULTS
-from harness.chaos.history import History
+from harness.chaos.history import History, check
 from harness.chaos.kv_store import KvStore
 from harness.chaos.members import Members
 from harness.chaos.mixed import MixedMembers, MixedStore
 from harness.chaos.nemesis import Nemesis
 
-NOT_LINEARIZABLE, UNDECIDED = 1, 3  # The exit codes of `raftproof lin`.
 SLEEPER = 999_999  # The number of a client that has a session, and writes once.
 # Every fourth trial sends its snapshots in chunks, as a large store does.
 CHUNKED = ("--snapshot-chunk-bytes", "4096")
@@ -58,6 +56,8 @@ class Result:
     calls: collections.Counter = None
     events: list = dataclasses.field(default_factory=list)  # (when, line)
     answers: list = dataclasses.field(default_factory=list)  # When.
+    no_verdict: str = ""       # Why the trial shows nothing about the server.
+    explanation: str = ""
 
 
 class Trial:
@@ -158,17 +158,11 @@ class Trial:
     def judge(self):
         """Asks whether all answers fit into one order."""
         result, path = self.result, self.directory / "history.jsonl"
-        self.history.write(path)
-        page = self.directory / "history.html"
-        checked = subprocess.run(
-            [self.options.raftproof, "lin", path, "--html", page], text=True,
-            stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-        if checked.returncode == UNDECIDED:
-            result.undecided = True
-        elif checked.returncode not in (0, NOT_LINEARIZABLE):
-            raise RuntimeError(f"cannot check the history: {checked.stdout}")
-        elif checked.returncode:
-            (self.directory / "lin.txt").write_text(checked.stdout)
+        checked = check(self.options.raftproof, self.history, path, "--html",
+                        self.directory / "history.html")
+        result.undecided = checked.undecided
+        if checked.violated:
+            (self.directory / "lin.txt").write_text(checked.output)
             result.fell = "; ".join(filter(None, (
                 result.fell, "the history is not linearizable")))
 

@@ -18,7 +18,7 @@ inline constexpr std::array<PythonCommand, 2> kPythonCommands = {{
     {"campaign",
      "run simulations on all cores, keep the violations in a store, and write "
      "reports"},
-    {"chaos", "test a cluster of real kv_server processes under faults"},
+    {"chaos", "test real server processes under faults: kv_server, or yours"},
 }};
 
 bool IsPythonCommand(std::string_view name);

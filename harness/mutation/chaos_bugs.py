@@ -1,9 +1,10 @@
 """Injects mutants into the key-value server and checks that chaos tests find
 them.
 
-    ci/chaos --bugs NAME,NAME [--for 10m] [--seed N] [--store]
+    ci/chaos --bugs NAME,NAME [--for 10m] [--seed N] [--store | --server NAME]
 
 If a mutant's patch has a `# chaos:` line, only a failure that it names counts.
+With --server, the trials are deterministic, and any failure counts.
 
 The last line is `N passed, N failed`. Exit codes: 0 all mutants were found, 1 a
 mutant was missed or did not build, 2 bad usage or the test could not run.
@@ -11,11 +12,13 @@ mutant was missed or did not build, 2 bad usage or the test could not run.
 
 import argparse
 import json
+import re
 import subprocess
 import sys
+import time
 
 from harness.mutation.hunt_tree import Workshop, build
-from harness.mutation.planted_bugs import planted_bugs
+from harness.mutation.planted_bugs import PlantedBug, planted_bugs
 from harness.support import children
 from harness.support.paths import ROOT
 from harness.support.units import seconds
@@ -45,7 +48,12 @@ def parse():
     parser.add_argument("--store", action="store_true",
                         help="record each violation, and the time to find it, "
                              "in corpus/bugs/chaos.json")
+    parser.add_argument("--server", metavar="NAME",
+                        help="run the trials under the supervisor, with this "
+                             "description of kv_server")
     options = parser.parse_args()
+    if options.server and options.store:
+        parser.error("--store works only without --server")
     bugs = planted_bugs(ROOT)
     names = options.bugs.split(",")
     if options.bugs == "all":
@@ -60,7 +68,8 @@ def parse():
 def raftproof():
     """The checker of histories, without any bug."""
     subprocess.run([ROOT / "ci/setup", "--fuzz"], check=True)
-    if subprocess.run(["bazel", "build", "//harness:raftproof"],
+    if subprocess.run(["bazel", "build", "//harness:raftproof",
+                       "//harness:raftproof_supervisor"],
                       cwd=ROOT).returncode:
         refuse("cannot build raftproof")
     return subprocess.run(["bazel", "info", "bazel-bin"], cwd=ROOT, text=True,
@@ -102,6 +111,25 @@ def hunt(server, checker, bug, options):
     return None
 
 
+def supervise(server: str, checker: str, bug: PlantedBug,
+              options: argparse.Namespace) -> dict | None:
+    """Like `hunt`, with --server. The seconds include minimization."""
+    out, began = OUT / bug.name, time.monotonic()
+    done = children.run(
+        [sys.executable, "-P", "-m", "harness.chaos.chaos", server, checker,
+         "--server", options.server, "--for", f"{options.seconds:g}",
+         "--seed", str(options.seed), "--until-fall", "--out", out],
+        stdout=subprocess.PIPE, text=True)
+    if done.returncode not in (0, 1):
+        print(done.stdout, flush=True)
+    if done.returncode != 1:
+        return None
+    fall = json.loads((out / "report.json").read_text())["fell"][0]
+    size = "".join(re.findall(r" (minimized to [^:]*):", done.stdout))
+    return {"seconds": round(time.monotonic() - began), "seed": fall["seed"],
+            "fell": f"seed {fall['seed']}: {fall['what']}; {size}"}
+
+
 def store(name, fall):
     kept = json.loads(FOUND.read_text()) if FOUND.exists() else {}
     kept[name] = fall
@@ -116,7 +144,8 @@ def main():
     with Workshop("chaos"):
         for bug in bugs:
             built = build(bug, what=SERVER)
-            fall = built.program and hunt(built.program, checker, bug, options)
+            search = supervise if options.server else hunt
+            fall = built.program and search(built.program, checker, bug, options)
             if not fall:
                 missed += 1
                 why = built.complaint or f"not found in {options.seconds:g} s"

@@ -1,0 +1,89 @@
+"""Tests `ci/chaos --server` on the shipped descriptions, and on known bugs.
+
+It runs as `ci/nightly --only servers`.
+"""
+
+import json
+import os
+import pathlib
+import random
+import subprocess
+import tempfile
+import unittest
+
+from ci.checks.released_adapters_test import unpack_debian_13
+from ci.checks.toolchains import scratch
+from harness.chaos.supervised.description import SHIPPED, shipped_names
+from harness.support.paths import ROOT
+
+MUTANTS = (
+    "kv_reads_are_stale",
+    "kv_acknowledges_unknown_writes",
+    "kv_calls_what_may_happen_refused",
+    "node_answers_before_it_syncs",
+)
+OUT = ROOT / "out/servers"
+LOST = "a read misses an acknowledged write"
+
+
+def chaos(*arguments, path=""):
+    return subprocess.run(
+        [ROOT / "ci/chaos", *map(str, arguments)],
+        env=os.environ | {"PATH": path + os.environ["PATH"]},
+        check=False,
+        text=True,
+        stdout=subprocess.PIPE,
+    )
+
+
+class AnyServer(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        scratch.call(ROOT, "ci/setup", "--servers")
+
+    def expect(self, code, server, *arguments, path=""):
+        out = OUT / pathlib.Path(server).stem
+        done = chaos("--server", server, "--out", out, *arguments, path=path)
+        self.assertEqual(done.returncode, code, done.stdout)
+        return done.stdout
+
+    def test_correct_servers_pass_and_repeat_with_fresh_seeds(self):
+        seed = random.randrange(10**6)
+        for name, runs in ("kv_server", 30), ("kv_server_tls", 3), ("etcd", 10):
+            with self.subTest(name):
+                self.expect(0, name, "--seed", seed, "--runs", runs, "--repeat-every", 1)
+
+    def test_each_check_fails_on_erased_data_and_passes_without(self):
+        for name in shipped_names():
+            with self.subTest(name):
+                trial = "--seed", 1, "--runs", 1, "--clients", 1, "--trial", "4s"
+                output = self.expect(1, name, *trial, "--faults", "wipe")
+                self.assertIn("the history is not linearizable", output)
+                trace = json.loads((OUT / name / "1/trace.json").read_text())
+                harmless = OUT / name / "no-faults.json"
+                harmless.write_text(json.dumps(trace | {"faults": []}))
+                self.expect(0, name, "--replay", harmless)
+
+    def test_pysyncobj_returns_a_wrong_count_without_power_cuts(self):
+        search = "--seed", 1, "--faults=-power", "--runs", 500, "--until-fall"
+        self.assertIn("CONFLICT increment", self.expect(1, "pysyncobj", *search))
+
+    def test_nats_loses_writes_unless_it_always_syncs(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        path = f"{unpack_debian_13(folder, ('nats-server',))}/sbin:"
+        replay = "--replay", ROOT / "corpus/servers/nats-lost-write.json"
+        self.assertIn(LOST, self.expect(1, "nats", *replay, path=path))
+        always = folder / "nats_always.py"
+        always.write_text(
+            (SHIPPED / "nats.py").read_text().replace('"."', '".", sync_interval: always')
+        )
+        self.expect(0, always, *replay, path=path)
+
+    def test_mutants_of_kv_server_are_found(self):
+        done = chaos("--server", "kv_server", "--bugs", ",".join(MUTANTS), "--for", "5m")
+        print(done.stdout)
+        self.assertEqual(done.returncode, 0)
+
+
+if __name__ == "__main__":
+    scratch.main()

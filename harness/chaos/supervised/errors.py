@@ -1,0 +1,9 @@
+"""The ways in which a trial ends without a verdict on the server."""
+
+
+class CannotRun(Exception):
+    """Bad input, or a system that forbids the supervisor. The exit code is 2."""
+
+
+class NoVerdict(Exception):
+    """The trial shows nothing about the server. The exit code is 3."""

@@ -1,0 +1,169 @@
+#!/usr/bin/env python3
+"""Tests what programs see of the system under the supervisor."""
+
+import socket
+import sys
+
+from harness.chaos.supervised import testing
+
+# A counter in a file. `store` must make `data` durable.
+SERVER = """
+import ctypes, fcntl, mmap, os, select, signal, socket, subprocess, threading, time
+libc, flags = ctypes.CDLL(None), 0
+def store(data):
+    os.pwrite(file, data, 0)
+    os.fsync(file)
+{script}
+file = os.open("count", os.O_RDWR | os.O_CREAT | flags)
+count = int(os.read(file, 8).strip(b"\\0") or 0)
+os.ftruncate(file, 8)
+listener = socket.create_server(("127.0.0.1", 7001))
+while True:
+    with listener.accept()[0] as client:
+        count += 1
+        store(b"%8d" % count)
+        client.sendall(b"%d." % count)
+"""
+DESCRIPTION = """
+ELECTION_TIMEOUT = 1
+def command(node, nodes):
+    return {command!r}
+async def increment(client, node):
+    return int((await client.request(7001, "+", r"(\\d+)\\."))[1])
+"""
+PWRITE = "def store(data):\n    os.pwrite(file, data, 0)\n"
+MAPPED = "def store(data):\n    memory = mmap.mmap(file, 8)\n    memory[:] = data\n"
+POWER_CUT = [{"at": 0, "kind": "power", "nodes": [1], "seconds": 0}]
+
+
+class SystemTest(testing.ServerCase):
+    def run_script(self, code, script, **trace):
+        """A replay runs twice, so whatever the script prints must repeat."""
+        command = [sys.executable, "-S", "-c", SERVER.format(script=script)]
+        return self.replay(code, DESCRIPTION.format(command=command), **trace)
+
+    def test_a_power_cut_keeps_what_is_durable(self):
+        for script in (
+            PWRITE + "    os.fsync(file)",
+            PWRITE + "    os.fdatasync(file)",
+            PWRITE + "    os.sync()",
+            PWRITE + "    libc.syncfs(file)",
+            PWRITE + "flags = os.O_SYNC",
+            PWRITE + "flags = os.O_DSYNC",
+            MAPPED + "    memory.flush()",
+        ):
+            with self.subTest(script):
+                self.run_script(0, script, faults=POWER_CUT)
+
+    def test_a_power_cut_loses_the_rest_and_a_kill_does_not(self):
+        for script in PWRITE, MAPPED:
+            self.assertIn(
+                "power cuts changed 1 files", self.run_script(1, script, faults=POWER_CUT)
+            )
+        self.run_script(0, PWRITE, faults=[POWER_CUT[0] | {"kind": "kill"}])
+
+    def test_an_interrupted_fsync_has_no_effect(self):
+        output = self.run_script(
+            0,
+            "",
+            faults=[POWER_CUT[0] | {"waits_for": "fsync"}],
+            operations=[{"at": 0.1, "function": "increment", "node": 1}],
+        )
+        self.assertIn("cut the power of node 1, during an fsync", output)
+        self.assertIn("power cuts changed 1 files", output)
+
+    def test_time_and_randomness_repeat_and_depend_on_the_seed(self):
+        script = """
+open("new", "w").close()
+print("seen", os.urandom(8), open("/dev/urandom", "rb").read(8), hash("a"), id(object()),
+      time.time_ns(), time.process_time(), os.getpid(), os.stat("new"), os.times())
+for name in "abc":
+    threading.Thread(target=lambda: [print(name, os.urandom(1)) for _ in range(9)]).start()
+"""
+        first, second = (
+            self.run_script(0, script, seed=seed).split("seen")[1][:20] for seed in (1, 2)
+        )
+        self.assertNotEqual(first, second)
+
+    def test_waits_take_virtual_time(self):
+        self.run_script(
+            0,
+            """
+def takes(seconds, wait):
+    begin = time.monotonic()
+    wait()
+    assert 0 <= time.monotonic() - begin - seconds < 0.05, wait
+one, other = socket.socketpair()
+poller = select.poll()
+poller.register(one, select.POLLIN)
+takes(5, lambda: time.sleep(5))
+takes(2, lambda: select.select([one], [], [], 2))
+takes(2, lambda: poller.poll(2000))
+takes(2, lambda: select.epoll().poll(2))
+takes(2, lambda: threading.Event().wait(2))
+takes(2, lambda: signal.sigtimedwait([signal.SIGUSR1], 2))
+takes(2, lambda: subprocess.run("sleep 2 | cat", shell=True, check=True))
+threading.Timer(1, other.send, [b"x"]).start()
+takes(1, lambda: one.recv(1))
+signal.signal(signal.SIGUSR1, lambda *_: None)
+threading.Timer(1, signal.pthread_kill, [threading.get_ident(), signal.SIGUSR1]).start()
+takes(1, signal.pause)
+child = subprocess.Popen(["sleep", "99"])
+child.kill()
+assert child.wait() == -9
+end = time.monotonic() + 3
+while time.monotonic() < end:
+    pass
+""",
+        )
+
+    def test_a_blocking_write_larger_than_all_buffers_completes(self):
+        self.run_script(
+            0,
+            """
+data = bytes(range(256)) * 8192
+listener = socket.create_server(("127.0.0.1", 7002))
+sender = socket.create_connection(("127.0.0.1", 7002))
+receiver, address = listener.accept()
+assert address == sender.getsockname()
+for source, target in (receiver.fileno(), sender.fileno()), os.pipe():
+    written = []
+    thread = threading.Thread(target=lambda: written.append(os.write(target, data)))
+    thread.start()
+    time.sleep(1)
+    assert not written
+    assert open(source, "rb", closefd=False).read(len(data)) == data
+    thread.join()
+    assert written == [len(data)]
+""",
+        )
+
+    def test_a_node_reaches_neither_the_host_s_ports_nor_its_files(self):
+        with socket.create_server(("127.0.0.1", 0)) as listener:
+            self.run_script(
+                0,
+                f"""
+assert socket.socket().connect_ex({listener.getsockname()!r}) != 0
+assert not os.access({str(self.folder)!r}, os.W_OK)
+assert os.listdir("/run") == ["data"] and not os.path.exists("/proc/stat")
+assert [name for _, name in socket.if_nameindex()] == ["lo"]
+""",
+            )
+
+    def test_what_is_not_supported_is_named(self):
+        for script, message in (
+            ("signal.alarm(9)", "of node 1 uses the system call alarm"),
+            ("socket.socket(type=socket.SOCK_DGRAM).bind(('', 7002))", "uses bind for UDP"),
+            ("socket.socket(socket.AF_INET6)", "exited with code 1; not supported: IPv6"),
+            (
+                "for a in open('a', 'w'), open('a'): fcntl.flock(a, fcntl.LOCK_EX)",
+                "blocks in the system call flock",
+            ),
+            ("while True: pass", "of node 1 has run for 5 CPU seconds without waiting"),
+        ):
+            with self.subTest(script):
+                self.assertIn(message, self.run_script(3, script))
+
+
+if __name__ == "__main__":
+    testing.main()

@@ -1,0 +1,214 @@
+"""Runs one trace: the start, the faults and operations, and the recovery."""
+
+import collections
+import dataclasses
+import hashlib
+import os
+import pathlib
+import signal
+
+from harness.chaos.supervised.client import Client, Expired
+from harness.chaos.supervised.description import Description
+from harness.chaos.supervised.errors import NoVerdict
+from harness.chaos.supervised.nemesis import Nemesis
+from harness.chaos.supervised.outcome import Call, Outcome, printable
+from harness.chaos.supervised.supervisor import (
+    FIRST_CLIENT,
+    SECOND,
+    Event,
+    Supervisor,
+    nanos,
+)
+from harness.chaos.supervised.trace import Operation, Trace
+from harness.chaos.supervised.workload import Workload
+
+JOURNAL, HISTORY = "journal", "history.jsonl"
+
+
+@dataclasses.dataclass(frozen=True)
+class Target:
+    """The server under test, and the programs that test it."""
+
+    description: str
+    programs: dict[str, str]
+    raftproof: str
+    supervisor: str
+
+
+class Failure(Exception):
+    """Its arguments are the kind of the failure and a message."""
+
+
+class Trial:
+    def __init__(self, target: Target, trace: Trace, folder: pathlib.Path):
+        self.target, self.trace, self.folder = target, trace, folder
+        self.server = server = Description(target.description, target.programs)
+        self.nodes = tuple(range(1, trace.members + 1))
+        commands = {
+            node: server.resolve(server.call("command", node, self.nodes)) for node in self.nodes
+        }
+        self.outcome = Outcome()
+        self.supervisor = Supervisor(target.supervisor, trace.seed, folder / JOURNAL)
+        self.supervisor.observers.append(self.observe)
+        self.nemesis = Nemesis(self.supervisor, commands, self.note)
+        self.workload = Workload(self.supervisor, server, self.nemesis.acknowledged)
+        # The time for the start, and for each part of the recovery.
+        self.limit = max(60, 40 * server.timeout)
+        self.started = False
+        self.declined: set[str] = set()
+        self.unfinished_lines: dict[tuple[int, str], bytes] = collections.defaultdict(bytes)
+
+    def note(self, line: str) -> None:
+        self.outcome.events.append((self.supervisor.now / SECOND, line))
+
+    def log(self, time: int, node: int, line: bytes) -> None:
+        text = printable(line.decode(errors="backslashreplace").rstrip())
+        self.outcome.logs.append((time / SECOND, node, text))
+
+    def observe(self, event: Event) -> None:
+        if event.kind == "declined":
+            self.declined.add(event.data.decode())
+        elif event.id >= FIRST_CLIENT:
+            return
+        elif event.kind in ("stdout", "stderr"):
+            key = event.id, event.kind
+            *lines, self.unfinished_lines[key] = (self.unfinished_lines[key] + event.data).split(
+                b"\n"
+            )
+            for line in lines:
+                self.log(event.time, event.id, line)
+        elif event.kind == "exit":
+            code = os.waitstatus_to_exitcode(int(event.data))
+            how = f"code {code}" if code >= 0 else f"signal {-code} ({signal.strsignal(-code)})"
+            raise Failure("exit", f"node {event.id} exited with {how}")
+
+    async def set_up(self) -> None:
+        command = ["/bin/sh", "-ec", self.server.call("setup", self.nodes)]
+        try:
+            done = await Client(self.supervisor, self.server, nanos(self.limit), 0).run(command)
+        except Expired:
+            raise NoVerdict(f"setup did not end in {self.limit:g} s") from None
+        if done.returncode:
+            raise NoVerdict(
+                f"setup exited with code {done.returncode}: "
+                + printable(done.stderr.decode(errors="replace")[-500:])
+            )
+        self.supervisor.send("sync")
+
+    async def retry_before(self, deadline: int, failure: str) -> None:
+        if self.supervisor.now >= deadline:
+            raise Failure("service", failure)
+        await self.supervisor.sleep_until(self.supervisor.now + nanos(self.server.timeout / 2))
+
+    async def prepare(self) -> None:
+        deadline = self.supervisor.now + nanos(self.limit)
+        while "prepare" in self.server.functions:
+            state, reason = await self.workload.attempt("prepare", self.supervisor.now, self.nodes)
+            if state == "ok":
+                return
+            await self.retry_before(deadline, f"prepare failed for {self.limit:g} s: {reason}")
+
+    def unserved(self, call: Call) -> str:
+        return (
+            f"node {call.operation.node} served no {call.operation.function} for "
+            f"{self.limit:g} s without faults: {call.reason}"
+        )
+
+    async def await_service(self, everyone: bool, seconds: float) -> list[int]:
+        """Returns the nodes that serve requests."""
+        deadline = self.supervisor.now + nanos(seconds)
+        while True:
+            calls = await self.supervisor.gather(map(self.workload.probe, self.nodes))
+            failed = [call for call in calls if call.state != "ok"]
+            if len(failed) < (1 if everyone else len(calls)):
+                return [call.operation.node for call in calls if call.state == "ok"]
+            await self.retry_before(deadline, self.unserved(failed[0]))
+
+    async def start(self) -> None:
+        if "setup" in self.server.functions:
+            await self.set_up()
+        self.nemesis.apply()
+        await self.prepare()
+        if len(await self.await_service(False, self.limit)) < len(self.nodes):
+            try:
+                await self.await_service(True, 10 * self.server.timeout)
+            except Failure:  # Some servers take requests only at the leader.
+                self.outcome.all_serve = False
+        if self.server.update == "write":
+            # A client that fails on an absent key must not look like a server that fails.
+            await self.read_back(
+                "absent", 0, list(self.nodes), self.supervisor.now + nanos(self.limit)
+            )
+        self.started = True
+        self.note("the cluster serves requests")
+
+    async def operate(self, operation: Operation, begin: int) -> None:
+        await self.supervisor.sleep_until(begin + nanos(operation.at))
+        await self.workload.perform(operation, in_trace=True)
+
+    async def read_back(self, key: str, index: int, nodes: list[int], deadline: int) -> None:
+        while True:
+            call = await self.workload.perform(Operation(0, "read", nodes[index % len(nodes)], key))
+            if call.state == "ok":
+                return
+            await self.retry_before(deadline, self.unserved(call))
+            nodes, index = list(self.nodes), index + 1
+
+    async def play(self) -> None:
+        supervisor, trace, timeout = self.supervisor, self.trace, self.server.timeout
+        await self.start()
+        begin = supervisor.now
+        end = begin + nanos(trace.seconds)
+        await supervisor.gather(
+            [
+                *(
+                    self.nemesis.inject(fault, begin, end, nanos(2 * timeout))
+                    for fault in trace.faults
+                ),
+                *(self.operate(operation, begin) for operation in trace.operations),
+            ]
+        )
+        if self.nemesis.injected["wipe"]:
+            await self.prepare()
+        serving = await self.await_service(self.outcome.all_serve, self.limit)
+        if self.server.stale_reads:
+            await supervisor.sleep_until(supervisor.now + nanos(4 * timeout))
+        keys = list(enumerate(self.workload.written_keys()))
+        for first in range(0, len(keys), 16):  # More at once could overload the server.
+            deadline = supervisor.now + nanos(self.limit)
+            await supervisor.gather(
+                self.read_back(key, index, serving, deadline)
+                for index, key in keys[first : first + 16]
+            )
+
+    def fail(self, kind: str, message: str) -> None:
+        declined = f"; not supported: {', '.join(sorted(self.declined))}" * bool(self.declined)
+        if self.started:
+            self.outcome.kind, self.outcome.failure = kind, message
+        else:
+            self.outcome.no_verdict = f"the cluster did not start to serve: {message}{declined}"
+
+    def run(self) -> Outcome:
+        """Raises CannotRun."""
+        outcome, nemesis = self.outcome, self.nemesis
+        try:
+            try:
+                self.supervisor.run(self.play())
+            except Failure as failure:
+                self.fail(*failure.args)
+            outcome.effective = nemesis.kinds_with_effect()
+        except NoVerdict as reason:
+            outcome.no_verdict = str(reason)
+        finally:
+            self.supervisor.close()
+        for (node, _), line in self.unfinished_lines.items():
+            if line:
+                self.log(self.supervisor.now, node, line)
+        outcome.failed_at = outcome.seconds = self.supervisor.now / SECOND
+        outcome.injected, outcome.kills = nemesis.injected, nemesis.kills
+        outcome.files_changed, outcome.calls = nemesis.files_changed, self.workload.calls
+        with open(self.folder / JOURNAL, "rb") as journal:
+            outcome.journal_sha256 = hashlib.file_digest(journal, "sha256").hexdigest()
+        if not outcome.no_verdict:
+            self.workload.judge(self.target.raftproof, self.folder / HISTORY, outcome)
+        return outcome

@@ -1,0 +1,21 @@
+// Only one thread runs at a time, so a thread that never reaches a trapped call
+// would stop the trial for ever. The watchdog aborts the trial instead.
+#pragma once
+
+#include <string>
+
+#include "harness/supervisor/tracee.h"
+
+namespace harness::supervisor {
+
+// Starts a timer that interrupts the supervisor's waits.
+void StartWatchdog();
+// To be called whenever a thread has reached a trapped call.
+void NoteProgress();
+// To be called when the timer has interrupted the wait for `tracee`.
+void CheckProgress(const Tracee& tracee);
+
+// Such as "thread 7 (etcd) of node 2".
+std::string NameOf(const Tracee& tracee);
+
+}  // namespace harness::supervisor
