@@ -94,6 +94,15 @@ class ManualTest(unittest.TestCase):
             "Mutants": ["Number"],
             **{name: [str(count)] for name, count in expected.items()}})
 
+    def test_the_mutation_score_has_the_releases_of_the_stored_results(self):
+        board = json.loads((ROOT / "corpus/bugs/scoreboard.json").read_text())
+        releases = collections.Counter(
+            row["release"] for bug in board["bugs"].values() for row in bug["engines"].values())
+        labels = re.findall(r"(\d+) of (?:release )?(\d+\.\d+\.\d+)", benchmark("Mutation score"))
+        self.assertEqual({release: int(count) for count, release in labels}, releases)
+        self.assertIn(f"mostly as of {releases.most_common(1)[0][0]}",
+                      (ROOT / "README.md").read_text())
+
     def test_the_random_score_agrees_with_the_list_of_survivors(self):
         lines = (ROOT / "corpus/random_survivors.tsv").read_text().splitlines()
         survivors = list(csv.DictReader(

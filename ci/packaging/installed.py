@@ -12,6 +12,7 @@ import subprocess
 import typing
 
 from harness.support.toolchain import tool
+from harness.support.version import version_of
 
 ASIO_CHECK = "include/raftproof/raft/cluster/http/net/asio_version_check.h"
 
@@ -47,11 +48,6 @@ def filled(root: pathlib.Path, template: str, **values: str) -> str:
     """Fills in a template as raft/CMakeLists.txt does."""
     text = (root / f"raft/cmake/{template}.in").read_text()
     return re.sub(r"@(\w+)@", lambda found: values[found[1]], text)
-
-
-def version_of(root):
-    text = (root / "raft/base/version.h").read_text()
-    return re.search(r'kVersion = "([0-9.]+)"', text)[1]
 
 
 def boost_version():

@@ -6,7 +6,7 @@ Stored as corpus/bugs/scoreboard.json, which `raftproof bugs` shows:
         "found": 3, "hunts": 3, "limit": 60, "limit_actions": null,
         "invariant": "log_matching", "runs": 12, "actions": 20000,
         "seconds": 0.2, "trace": 900, "minimized": 14, "missed_runs": null,
-        "missed_actions": null, "missed_seconds": null}}}}}
+        "missed_actions": null, "missed_seconds": null, "release": "0.8.0"}}}}}
 
 The engine `campaign` is the default campaign, and `mixed_no_options` is `mixed`
 without the options that a patch names.
@@ -19,6 +19,9 @@ of the kind `died`; what it had done by then is as far as it said.
 
 import dataclasses
 import json
+
+from harness.support.paths import ROOT
+from harness.support.version import version_of
 
 DIED = "died"
 CAMPAIGN = "campaign"
@@ -150,7 +153,9 @@ def store(path, entries, seconds, known):
         if not entry["engines"]:
             continue  # It could not be built.
         old = board["bugs"].setdefault(name, {"engines": {}})
-        engines = {**old["engines"], **entry["engines"]}
+        engines = old["engines"] | {
+            engine: {**row, "release": version_of(ROOT)}
+            for engine, row in entry["engines"].items()}
         board["bugs"][name] = {**entry, "engines": engines}
     board["seconds"] = seconds
     board["bugs"] = {name: board["bugs"][name]

@@ -8,6 +8,8 @@ import types
 from harness.mutation import scoreboard
 from harness.mutation.scoreboard import DIED, Find, Miss
 from harness.support.case_filter import cases_in
+from harness.support.paths import ROOT
+from harness.support.version import version_of
 
 
 def find(seconds, invariant="log_matching"):
@@ -62,6 +64,8 @@ def test_storing_new_bugs_keeps_the_limits_of_the_others():
         board = scoreboard.load(path)["bugs"]
     assert list(board) == ["a", "b"], board
     assert board["a"]["engines"]["one"]["limit"] == 3, board
+    assert "release" not in board["a"]["engines"]["one"], board
+    assert board["b"]["engines"]["one"]["release"] == version_of(ROOT), board
 
 
 def test_totals_leave_out_what_is_equivalent():
