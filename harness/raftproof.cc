@@ -141,7 +141,7 @@ int Run(int argc, char** argv) {
   app.set_version_flag("--version", Version());
   app.footer(
       "Exit codes: 0 success, 1 a violation or a mismatch, 2 invalid usage or "
-      "input, 3 undecided within the limits.");
+      "input, 3 an inconclusive search or an undecided history.");
   const auto open_node = [] {
     return harness::node_sim::OpenNodeBackend(
         harness::node_sim::ServiceWorkloads());

@@ -81,7 +81,7 @@ int BackendMain(const std::string& description, const std::string& tested,
       "--version", fmt::format("raftproof {} with {}", raft::kVersion, tested));
   app.footer(
       "Exit codes: 0 success, 1 a violation or a mismatch, 2 invalid usage or "
-      "input, 3 interrupted or undecided.");
+      "input, 3 interrupted or inconclusive.");
   int exit_code = 0;
   AddRunCommand(app, exit_code, backends);
   if (searches != nullptr) searches(app, exit_code);

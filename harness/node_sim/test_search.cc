@@ -151,7 +151,7 @@ void Conclude(const SearchRecord& record, SimulationResult& result) {
     fmt::print(stderr, "{}{}", MeasurementsText(record.coverage),
                OmissionsText(verdict, TerminalWidth()));
   } else if (result.error.empty() && result.invariant.empty()) {
-    result.error = "undecided: " + verdict.reason;
+    result.error = "inconclusive: " + verdict.reason;
     fmt::print(stderr, "raftproof: {}\n", result.error);
   }
 }

@@ -410,14 +410,14 @@ TEST(Scenario, TimeAndJointChangesTakeEffect) {
             2);
 }
 
-TEST(Scenario, AnUndecidedSearchIsNotTrue) {
+TEST(Scenario, AnInconclusiveSearchIsNotTrue) {
   TestCluster cluster;
   cluster.Elect(1);
   for (const ExploreBounds& bounds :
        {ExploreBounds(), {.timeouts = 3, .states_max = 100}}) {
     const SimulationResult result = cluster.Explore(bounds);
     EXPECT_FALSE(result);
-    EXPECT_TRUE(result.error.starts_with("undecided")) << result.error;
+    EXPECT_TRUE(result.error.starts_with("inconclusive")) << result.error;
   }
   EXPECT_FALSE(cluster.Explore({.crashes = 1, .set = {"nodes=5"}}));
 }
@@ -430,7 +430,7 @@ TEST(Scenario, AFailedExpectationShowsTheCauseAndTheTrace) {
       EXPECT_TRUE(found),
       "“1 is up” does not hold\ntrace: " + found.trace_path);
   EXPECT_NONFATAL_FAILURE(EXPECT_TRUE(TestCluster().Explore({})),
-                          "undecided: the bounds allow no action");
+                          "inconclusive: the bounds allow no action");
 }
 
 TEST(Scenario, APassPrintsItsSeedsAndItsMissedGoals) {
