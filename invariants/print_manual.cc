@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <string>
 #include <string_view>
 
 #include "invariants/all.h"
@@ -97,12 +98,15 @@ void PrintSubjects() {
   for (const Invariant& row : SubjectInvariants()) {
     fmt::print("| `{}` | {} | {} |\n", row.name, Name(row.level), row.claim);
   }
+  fmt::print("\n| Level | Invariants of the tables above |\n|---|---|\n");
   for (const Level level :
        {Level::kBlackBox, Level::kProtocol, Level::kOptional}) {
+    std::string names;
     for (const Invariant& row : All()) {
       if (row.level != level) continue;
-      fmt::print("| `{}` | {} | See above. |\n", row.name, Name(level));
+      names += fmt::format("{}`{}`", names.empty() ? "" : ", ", row.name);
     }
+    fmt::print("| {} | {} |\n", Name(level), names);
   }
 }
 
