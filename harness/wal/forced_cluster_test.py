@@ -1,4 +1,4 @@
-"""Follows "Forcing a new cluster" in docs/operations.md with real processes.
+"""Follows "Forcing a new cluster" in docs/recovery.md with real processes.
 
 forced_cluster_test.py RAFTPROOF KV_SERVER KV
 """

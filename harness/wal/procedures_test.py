@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Follows each procedure of docs/operations.md step by step, with real processes.
+"""Follows each procedure of docs/operations.md and docs/recovery.md with real processes.
 
 procedures_test.py RAFTPROOF KV_SERVER KV
 
@@ -119,7 +119,8 @@ class ProceduresTest(unittest.TestCase):
             text in (said := self.cluster.status(member).get("complaint", "")) and said))
 
     def test_every_section_has_a_test(self):
-        page = (ROOT / "docs/operations.md").read_text()
+        page = "".join((ROOT / f"docs/{name}.md").read_text()
+                       for name in ("operations", "recovery"))
         self.assertEqual(set(re.findall(r"^###? (.*)", page, re.MULTILINE)),
                          FOLLOWED | OTHER_SECTIONS)
 

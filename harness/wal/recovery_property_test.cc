@@ -1,5 +1,5 @@
 // Damages 1 to 3 files of a cluster's members, and follows "Forcing a new
-// cluster" in docs/operations.md, with crashes. damaged_member.h knows the
+// cluster" in docs/recovery.md, with crashes. damaged_member.h knows the
 // answer.
 #include <fmt/format.h>
 #include <gtest/gtest.h>

@@ -216,7 +216,7 @@ void AddCut(CLI::App& wal, std::shared_ptr<Options> options, int& exit_code) {
   CLI::App* command = wal.add_subcommand(
       "cut", "copy the recoverable part of a log, for a node with a new ID");
   command->footer(
-      "The recovery procedure is in docs/operations.md.\n"
+      "The recovery procedure is in docs/recovery.md.\n"
       "Exit codes: 0 copied, 2 bad usage or the copy failed.");
   const auto request = std::make_shared<CutRequest>();
   command

@@ -1,5 +1,5 @@
 // Determines what can be recovered from a member's directories, however they
-// are damaged (docs/operations.md).
+// are damaged (docs/recovery.md).
 #pragma once
 
 #include <cstdint>

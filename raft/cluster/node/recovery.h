@@ -1,5 +1,5 @@
 // Creates a new cluster from a backup or from one surviving member
-// (docs/operations.md).
+// (docs/recovery.md).
 //
 // These functions prepare a member's directories while no node runs on them.
 // DiskLog::Open and Node::Start then start the member as usual. After a crash,
@@ -87,7 +87,7 @@ struct Repair {
 //
 // Call it on an operator's decision, not at every start: damage on all members
 // would empty them all. `random` is a fresh random number. kBadState, without a
-// change, if a repair would be unsafe or could not finish (docs/operations.md).
+// change, if a repair would be unsafe or could not finish (docs/recovery.md).
 // After a crash, DiskLog::Open finishes the repair.
 Result<Repair> RepairMember(durable::FileSystem& files,
                             const durable::DiskOptions& disk, NodeId id,

@@ -1,5 +1,5 @@
 // The next step for an operator whose member cannot use its files
-// (docs/operations.md).
+// (docs/recovery.md).
 #pragma once
 
 #include "raft/base/error.h"

@@ -1,4 +1,4 @@
-// --restore and --force-new-cluster (docs/operations.md).
+// --restore and --force-new-cluster (docs/recovery.md).
 #pragma once
 
 #include <string>
