@@ -1,25 +1,14 @@
-// The supervisor's input and output. main.cc describes the protocol.
+// The events that the supervisor reports, and its journal.
 #pragma once
 
-#include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
+#include <utility>
 
 #include "harness/supervisor/base.h"
 #include "harness/supervisor/clock.h"
 
 namespace harness::supervisor {
-
-// Each reports a reason to the driver and ends all processes. `Abort` is for a
-// program that the supervisor cannot run, `Forbid` for a system that does not
-// let it work.
-[[noreturn]] void Abort(std::string_view reason);
-[[noreturn]] void Forbid(std::string_view reason);
-
-// Returns the words of the next command, or nothing if the driver has gone.
-std::optional<std::vector<std::string>> ReadCommand();
-std::string FromHex(std::string_view hex);
 
 // Collects the events for the driver, and writes the journal: a line for each
 // event and each network segment. Two trials repeat if their journals are

@@ -9,8 +9,8 @@
 #include <array>
 #include <cstring>
 
-#include "harness/supervisor/channel.h"
 #include "harness/supervisor/tracee.h"
+#include "harness/supervisor/wire.h"
 
 // Replacements for the vDSO's functions. They run one page above Clock::Shared.
 asm(R"(.pushsection .rodata

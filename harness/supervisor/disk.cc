@@ -5,8 +5,8 @@
 #include <filesystem>
 #include <vector>
 
-#include "harness/supervisor/channel.h"
 #include "harness/supervisor/sandbox.h"
+#include "harness/supervisor/wire.h"
 
 namespace harness::supervisor {
 namespace {

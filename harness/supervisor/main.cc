@@ -26,6 +26,7 @@
 #include "harness/supervisor/sandbox.h"
 #include "harness/supervisor/scheduler.h"
 #include "harness/supervisor/watchdog.h"
+#include "harness/supervisor/wire.h"
 
 namespace harness::supervisor {
 namespace {

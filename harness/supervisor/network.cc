@@ -9,6 +9,8 @@
 #include <cstdlib>
 #include <vector>
 
+#include "harness/supervisor/wire.h"
+
 namespace harness::supervisor {
 namespace {
 

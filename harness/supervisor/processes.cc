@@ -17,6 +17,7 @@
 #include <cstring>
 
 #include "harness/supervisor/sandbox.h"
+#include "harness/supervisor/wire.h"
 
 namespace harness::supervisor {
 namespace {

@@ -18,7 +18,7 @@
 #include <cstring>
 #include <string_view>
 
-#include "harness/supervisor/channel.h"
+#include "harness/supervisor/wire.h"
 
 namespace harness::supervisor {
 namespace {

@@ -9,8 +9,8 @@
 #include <map>
 #include <optional>
 
-#include "harness/supervisor/channel.h"
 #include "harness/supervisor/watchdog.h"
+#include "harness/supervisor/wire.h"
 
 namespace harness::supervisor {
 namespace {
@@ -50,7 +50,7 @@ int WaitForThread(int tid) {
 int Tracee::Wait() const {
   while (true) {
     if (const std::optional<int> status = TryWait(tid_)) return *status;
-    CheckProgress(*this);
+    CheckProgress({pid_, tid_, machine_});
   }
 }
 
@@ -145,7 +145,8 @@ Fd Tracee::Borrow(int fd) const {
 }
 
 void Tracee::Unsupported(const std::string& what) const {
-  Abort(NameOf(*this) + " uses " + what + ", which is not supported");
+  Abort(NameOf({pid_, tid_, machine_}) + " uses " + what +
+        ", which is not supported");
 }
 
 }  // namespace harness::supervisor

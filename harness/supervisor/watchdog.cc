@@ -2,14 +2,16 @@
 
 #include <sys/syscall.h>
 #include <sys/time.h>
+#include <unistd.h>
 
 #include <csignal>
 #include <cstdlib>
 #include <map>
 #include <optional>
 
-#include "harness/supervisor/channel.h"
+#include "harness/supervisor/base.h"
 #include "harness/supervisor/sandbox.h"
+#include "harness/supervisor/wire.h"
 
 namespace harness::supervisor {
 namespace {
@@ -46,9 +48,9 @@ long CpuTicks(const std::string& stat) {
          std::stol(stat.substr(stat.find(' ', at)));
 }
 
-std::string ReadOfThread(const Tracee& tracee, const std::string& file) {
-  return ReadInProc(std::to_string(tracee.pid()) + "/task/" +
-                    std::to_string(tracee.tid()) + "/" + file);
+std::string ReadOfThread(const ThreadId& thread, const std::string& file) {
+  return ReadInProc(std::to_string(thread.pid) + "/task/" +
+                    std::to_string(thread.tid) + "/" + file);
 }
 
 }  // namespace
@@ -66,32 +68,32 @@ void NoteProgress() {
   blocked_ticks = 0;
 }
 
-void CheckProgress(const Tracee& tracee) {
-  std::string stat = ReadOfThread(tracee, "stat");
+void CheckProgress(const ThreadId& thread) {
+  std::string stat = ReadOfThread(thread, "stat");
   if (stat.empty()) return;
   stat.erase(0, stat.rfind(')') + 2);
   blocked_ticks = stat[0] == 'S' ? blocked_ticks + 1 : 0;
   if (blocked_ticks >= kBlockedTicksMax) {
-    const std::string call = ReadOfThread(tracee, "syscall");
-    Abort(NameOf(tracee) + " blocks in the system call " +
+    const std::string call = ReadOfThread(thread, "syscall");
+    Abort(NameOf(thread) + " blocks in the system call " +
           CallName(std::strtol(call.c_str(), nullptr, 10)) +
           ", which is not supported");
   }
   if (!first_cpu_ticks) first_cpu_ticks = CpuTicks(stat);
   if (CpuTicks(stat) - *first_cpu_ticks >=
       kSpinSecondsMax * sysconf(_SC_CLK_TCK)) {
-    Abort(NameOf(tracee) + " has run for " + std::to_string(kSpinSecondsMax) +
+    Abort(NameOf(thread) + " has run for " + std::to_string(kSpinSecondsMax) +
           " CPU seconds without waiting; a thread that spins is not "
           "supported, because no other thread can run meanwhile");
   }
 }
 
-std::string NameOf(const Tracee& tracee) {
-  const std::string name = ReadOfThread(tracee, "comm");
-  return "thread " + std::to_string(tracee.tid()) + " (" +
+std::string NameOf(const ThreadId& thread) {
+  const std::string name = ReadOfThread(thread, "comm");
+  return "thread " + std::to_string(thread.tid) + " (" +
          name.substr(0, name.find('\n')) + ") of " +
-         (tracee.machine() < kFirstClient
-              ? "node " + std::to_string(tracee.machine())
+         (thread.machine < kFirstClient
+              ? "node " + std::to_string(thread.machine)
               : "a client");
 }
 

@@ -4,18 +4,22 @@
 
 #include <string>
 
-#include "harness/supervisor/tracee.h"
-
 namespace harness::supervisor {
+
+struct ThreadId {
+  int pid = 0;
+  int tid = 0;
+  int machine = 0;
+};
 
 // Starts a timer that interrupts the supervisor's waits.
 void StartWatchdog();
 // To be called whenever a thread has reached a trapped call.
 void NoteProgress();
-// To be called when the timer has interrupted the wait for `tracee`.
-void CheckProgress(const Tracee& tracee);
+// To be called when the timer has interrupted the wait for `thread`.
+void CheckProgress(const ThreadId& thread);
 
 // Such as "thread 7 (etcd) of node 2".
-std::string NameOf(const Tracee& tracee);
+std::string NameOf(const ThreadId& thread);
 
 }  // namespace harness::supervisor
