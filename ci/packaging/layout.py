@@ -17,6 +17,7 @@ from harness.support.paths import ROOT
 SHARE = "share/raftproof"
 DOCS = "share/doc/raftproof"
 COMPLETIONS = "share/bash-completion/completions"
+WITHOUT_COMPLETION = {"raftproof_supervisor"}  # Only `raftproof chaos` starts it.
 # These files keep their paths below SHARE.
 RUNTIME = (
     "harness/__init__.py", "harness/launcher/launch.py",
@@ -115,6 +116,6 @@ def install(products: Products, prefix: pathlib.Path) -> None:
             copy(text, prefix / DOCS / "third-party" / f"{name}.txt")
     for name, program in products.programs.items():
         copy(program, prefix / "bin" / name, 0o755)
-    for name in products.programs:
+    for name in products.programs.keys() - WITHOUT_COMPLETION:
         installed.write(prefix / COMPLETIONS / name,
                         completion.bash_script(prefix / "bin" / name))
