@@ -12,8 +12,8 @@ After the faults are healed, the trial checks that:
 A failing trial's logs, data and history are saved in OUT/SEED/. The reports are
 OUT/report.html, OUT/report.json and OUT/report.xml (JUnit).
 
-With --server, it tests any Linux server in virtual time. The seed then determines
-the whole trial, and a failure is minimized and repeats exactly.
+With --server, it tests any Linux server in virtual time. The seed then
+determines the whole trial, and a failure is minimized and repeats exactly.
 
 Exit codes: 0 no violation, 1 a violation, 2 bad usage or the test could not
 run, 3 linearizability undecided or no verdict, 130 interrupted.

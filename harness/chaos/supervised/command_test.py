@@ -165,17 +165,18 @@ class UsageTest(testing.ServerCase):
             '{"format": 1, "seed": 1, "members": 3, "seconds": 1, "faults": [], '
             f'"operations": [{json.dumps(WRITE)}]}}'
         )
-        for old, new in (
-            ("}]}", ""),
-            ('"format": 1', '"format": 2'),
-            ('"node": 1', '"node": 4'),
-            ("write", "command"),
-            ("0.1", "NaN"),
-            ("[]", '[{"at": 1}]'),
+        for old, new, error in (
+            ("}]}", "", ""),
+            ('"format": 1', '"format": 2', "expected a trace of format 1"),
+            ('"node": 1', '"node": 4', ""),
+            ("write", "command", ""),
+            ("0.1", "NaN", ""),
+            ("[]", '[{"at": 1}]', "missing fault field 'kind'"),
+            ('"seed"', '"sead"', "unknown trace field 'sead'"),
         ):
             (self.folder / "bad.json").write_text(valid.replace(old, new))
             self.assertIn(
-                "cannot read bad.json: ",
+                f"cannot read bad.json: {error}",
                 self.chaos(2, "--server", "kv_server", "--replay", "bad.json"),
             )
 

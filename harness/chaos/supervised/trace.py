@@ -184,6 +184,19 @@ def validate(trace: Trace, server: Description) -> None:
         )
 
 
+def from_fields(kind: Any, fields: Any) -> Any:
+    """Makes a dataclass from a JSON object. Raises ValueError."""
+    name = kind.__name__.lower()
+    require(isinstance(fields, dict), f"each {name} must be an object")
+    known = {field.name: field for field in dataclasses.fields(kind)}
+    for key in fields:
+        require(key in known, f"unknown {name} field '{key}'; expected {', '.join(known)}")
+    for key, field in known.items():
+        is_optional = field.default is not dataclasses.MISSING
+        require(key in fields or is_optional, f"missing {name} field '{key}'")
+    return kind(**fields)
+
+
 def load(path: pathlib.Path, server: Description) -> Trace:
     """Raises CannotRun."""
     try:
@@ -194,8 +207,8 @@ def load(path: pathlib.Path, server: Description) -> Trace:
         )
         for name, kind in ("faults", Fault), ("operations", Operation):
             require(isinstance(fields.get(name), list), f"{name} must be a list")
-            fields[name] = [kind(**row) for row in fields[name]]
-        trace = Trace(**fields)
+            fields[name] = [from_fields(kind, row) for row in fields[name]]
+        trace: Trace = from_fields(Trace, fields)
         validate(trace, server)
     except (OSError, ValueError, TypeError, RecursionError) as error:
         raise CannotRun(f"cannot read {path}: {error}") from None
