@@ -55,6 +55,9 @@ class RefreshTest(unittest.TestCase):
             cls.write(name, f"#!/bin/sh\n{script}\n").chmod(0o755)
         cls.write("corpus/reference/library/a.txt", "log-level none\n----\nok\n")
         cls.write("ci/checks/message_table.py", 'TABLE = "invariants/keys/message_keys.inc"')
+        # The real measurement takes minutes; common_goals_test checks it.
+        goals = "ci/refreshing/common_goals.py"
+        cls.write(goals, (ROOT / goals).read_text() + 'RUNS = {"core": 2, "node": 1}\n')
         for name in (RECORD, SEEDS, "docs/fuzz-targets.md", "docs/invariants.md",
                      "docs/faults.md", "docs/goals.md", "docs/settings.md",
                      "corpus/compat/0.4.0/traces/none",
