@@ -71,6 +71,16 @@ def reported_bugs():
                for entry in (ROOT / "docs/bugs-found.md").read_text().split("\n### "))
 
 
+def stored_releases():
+    board = json.loads((ROOT / "corpus/bugs/scoreboard.json").read_text())
+    return collections.Counter(
+        row["release"] for bug in board["bugs"].values() for row in bug["engines"].values())
+
+
+def most_stored_release():
+    return stored_releases().most_common(1)[0][0]
+
+
 class ManualTest(unittest.TestCase):
     def test_the_mutation_score_is_that_of_the_scoreboard(self):
         board = json.loads(subprocess.run(
@@ -95,13 +105,8 @@ class ManualTest(unittest.TestCase):
             **{name: [str(count)] for name, count in expected.items()}})
 
     def test_the_mutation_score_has_the_releases_of_the_stored_results(self):
-        board = json.loads((ROOT / "corpus/bugs/scoreboard.json").read_text())
-        releases = collections.Counter(
-            row["release"] for bug in board["bugs"].values() for row in bug["engines"].values())
         labels = re.findall(r"(\d+) of (?:release )?(\d+\.\d+\.\d+)", benchmark("Mutation score"))
-        self.assertEqual({release: int(count) for count, release in labels}, releases)
-        self.assertIn(f"mostly as of {releases.most_common(1)[0][0]}",
-                      (ROOT / "README.md").read_text())
+        self.assertEqual({release: int(count) for count, release in labels}, stored_releases())
 
     def test_the_random_score_agrees_with_the_list_of_survivors(self):
         lines = (ROOT / "corpus/random_survivors.tsv").read_text().splitlines()
@@ -153,7 +158,7 @@ class ReadmeTest(unittest.TestCase):
             *((name, row[1]) for name, row
               in table(benchmark("Beside other libraries")).items()
               if name.startswith("etcd/raft")),
-            re.search(r"[\d.]+ million", benchmark("Simulator"))[0])
+            re.search(r"[\d.]+ million", benchmark("Simulator"))[0], most_stored_release())
         self.assertEqual(figures(section("README.md", "Results")), known)
 
     def test_the_time_of_the_first_build_is_in_the_manual(self):
