@@ -12,20 +12,24 @@ mutant was missed or did not build, 2 bad usage or the test could not run.
 
 import argparse
 import json
+import pathlib
 import re
 import subprocess
 import sys
+import tempfile
 import time
 
-from harness.mutation.hunt_tree import Workshop, build
+from harness.mutation import relink
 from harness.mutation.planted_bugs import PlantedBug, planted_bugs
 from harness.support import children
+from harness.support.building import Failed
 from harness.support.paths import ROOT
 from harness.support.units import seconds
 
 FOUND = ROOT / "corpus/bugs/chaos.json"
 OUT = ROOT / "out/chaos-bugs"
-SERVER = (None, "raft/example/kv_server", "kv_server")
+SERVER = "//raft/example/kv_server:kv_server"
+CHECKER = "//harness:raftproof"
 
 
 def refuse(why):
@@ -65,16 +69,13 @@ def parse():
     return options, [bugs[name] for name in names]
 
 
-def raftproof():
-    """The checker of histories, without any bug."""
+def unmodified_build(folder: pathlib.Path) -> relink.Relinker:
     subprocess.run([ROOT / "ci/setup", "--fuzz"], check=True)
-    if subprocess.run(["bazel", "build", "//harness:raftproof",
-                       "//harness:raftproof_supervisor"],
-                      cwd=ROOT).returncode:
-        refuse("cannot build raftproof")
-    return subprocess.run(["bazel", "info", "bazel-bin"], cwd=ROOT, text=True,
-                          stdout=subprocess.PIPE, stderr=subprocess.DEVNULL
-                          ).stdout.strip() + "/harness/raftproof"
+    try:
+        plan = relink.build_and_plan([SERVER, CHECKER, "//harness:raftproof_supervisor"])
+    except Failed as error:
+        refuse(error)
+    return relink.Relinker(plan, folder)
 
 
 def run_trials(server, checker, bug, seed, limit):
@@ -139,16 +140,21 @@ def store(name, fall):
 def main():
     children.interruptible()
     options, bugs = parse()
-    checker = raftproof()
     missed = 0
-    with Workshop("chaos"):
+    with tempfile.TemporaryDirectory() as folder:
+        relinker = unmodified_build(pathlib.Path(folder))
+        checker = relinker.program(CHECKER)
         for bug in bugs:
-            built = build(bug, what=SERVER)
-            search = supervise if options.server else hunt
-            fall = built.program and search(built.program, checker, bug, options)
+            try:
+                server = relinker.rebuild(SERVER, bug.patched(ROOT))
+            except Failed as error:
+                fall, why = None, error
+            else:
+                search = supervise if options.server else hunt
+                fall = search(server, checker, bug, options)
+                why = f"not found in {options.seconds:g} s"
             if not fall:
                 missed += 1
-                why = built.complaint or f"not found in {options.seconds:g} s"
                 print(f"{bug.name}: {why}", flush=True)
                 continue
             print(f"{bug.name}: found in {fall['seconds']} s: {fall['fell']}",
