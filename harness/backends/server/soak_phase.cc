@@ -1,11 +1,15 @@
 #include "harness/backends/server/soak_phase.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <map>
+#include <string>
 #include <utility>
 
 #include "harness/backends/server/checks/resource_levels.h"
+#include "harness/world/heap_owner.h"
 
 namespace harness::server_sim {
 namespace {
@@ -60,6 +64,14 @@ class SoakPhase final : public Interpreter {
     if (run_.events.violated()) return;
     run_.Note(Timeline::Kind::kObservation, raft::kNone,
               "The resources are measured after {} requests.", requests_);
+    for (NodeId id = 1; id <= setup_.nodes; ++id) {
+      const raft::Glance glance = servers_.GlanceOf(id);
+      levels_.Counter(id, "terms") = glance.term;
+      levels_.Counter(id, "saved snapshots") = glance.snapshot_counts.saved;
+      levels_.Counter(id, "sent snapshots") = glance.snapshot_counts.sent;
+      levels_.Counter(id, "received snapshots") =
+          glance.snapshot_counts.received;
+    }
     levels_.EndPeriod(requests_);
   }
 
@@ -76,7 +88,17 @@ class SoakPhase final : public Interpreter {
 
   void Send(const Call& call) {
     ++requests_;
-    clients_.Send(call);
+    clients_.Send(call, [this, at = call.at](const Reply& reply) {
+      const HeapOwner harness;
+      ++levels_.Counter(at, OutcomeName(reply));
+    });
+  }
+
+  static std::string OutcomeName(const Reply& reply) {
+    if (reply.served()) return "served requests";
+    return reply.status == 0
+               ? "requests without a response"
+               : fmt::format("responses with status {}", reply.status);
   }
 
   // No client writes kConditionalKey, so each condition on it fails.

@@ -1,8 +1,10 @@
 #include "harness/backends/server/checks/resource_levels.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <functional>
 #include <ranges>
 #include <string>
 #include <string_view>
@@ -39,7 +41,8 @@ constexpr size_t kSamplesPerLevel = 3;
 
 }  // namespace
 
-ResourceLevels::ResourceLevels(Run& run) : run_(run) {
+ResourceLevels::ResourceLevels(Run& run)
+    : run_(run), counters_(run.settings.setup.nodes) {
   static_assert(kResourceRows.size() == kResources);
   run.timeline.idle_samples.resize(run.settings.setup.nodes);
 }
@@ -52,6 +55,7 @@ void ResourceLevels::Add(NodeId id, const Timeline::Sample& sample) {
 void ResourceLevels::EndPeriod(uint64_t requests) {
   Period& period = periods_.emplace_back();
   period.requests = requests;
+  period.counters = counters_;
   period.allocations = run_.heap.allocations();
   for (const auto& samples : run_.timeline.idle_samples) {
     auto& level = period.levels.emplace_back();
@@ -96,6 +100,22 @@ bool ResourceLevels::IsInDoubt() const {
   return false;
 }
 
+std::string ResourceLevels::GrownCounters(size_t member) const {
+  std::vector<std::string> grown;
+  for (const auto& [name, last] : periods_.back().counters[member]) {
+    const auto count = [&](const Period& period) {
+      const auto found = period.counters[member].find(name);
+      return found == period.counters[member].end() ? 0 : found->second;
+    };
+    if (std::ranges::adjacent_find(periods_, std::greater_equal(), count) ==
+        periods_.end())
+      grown.push_back(fmt::format("{} {}", last - count(periods_[0]), name));
+  }
+  if (grown.empty()) return "";
+  return fmt::format("; these counters of the member grew with it: {}",
+                     fmt::join(grown, ", "));
+}
+
 void ResourceLevels::Report(size_t member, size_t resource) {
   const Period& first = periods_.front();
   const uint64_t from = first.levels[member][resource];
@@ -110,9 +130,10 @@ void ResourceLevels::Report(size_t member, size_t resource) {
   run_.events.Violate(
       node_sim::kResourcesAreBounded, row.key,
       "under a steady load, member {} went from {} to {} {} in {} requests, "
-      "which is {:.3g} per request{}",
+      "which is {:.3g} per request{}{}",
       member + 1, from, to, row.unit, requests,
-      static_cast<double>(to - from) / static_cast<double>(requests), blocks);
+      static_cast<double>(to - from) / static_cast<double>(requests), blocks,
+      GrownCounters(member));
 }
 
 }  // namespace harness::server_sim

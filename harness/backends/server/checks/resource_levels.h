@@ -10,6 +10,8 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <string>
 #include <vector>
 
 #include "harness/action/timeline.h"
@@ -23,6 +25,11 @@ class ResourceLevels {
 
   // The member is idle after a compaction.
   void Add(NodeId id, const Timeline::Sample& sample);
+  // A counter of the member's events. A violation lists those that have
+  // grown in every period, because one of them may leak.
+  uint64_t& Counter(NodeId id, const std::string& name) {
+    return counters_[id - 1][name];
+  }
   // Ends a period. `requests` is the number of all so far. REQUIRES: each
   // member has a sample.
   void EndPeriod(uint64_t requests);
@@ -32,16 +39,20 @@ class ResourceLevels {
 
  private:
   static constexpr size_t kResources = 5;
+  using Counters = std::vector<std::map<std::string, uint64_t>>;  // By id - 1.
   struct Period {
     uint64_t requests = 0;
     uint64_t allocations = 0;                              // See HeapLedger.
     std::vector<std::array<uint64_t, kResources>> levels;  // By id - 1.
+    Counters counters;
   };
 
   bool HasAlwaysGrown(size_t member, size_t resource) const;
+  std::string GrownCounters(size_t member) const;
   void Report(size_t member, size_t resource);
 
   Run& run_;
+  Counters counters_;
   std::vector<Period> periods_;
 };
 

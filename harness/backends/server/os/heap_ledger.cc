@@ -80,8 +80,8 @@ std::string HeapLedger::DescribeNewBlocks(raft::NodeId member,
   if (counts.empty()) return "no block";
   const auto& [kind, count] = *std::ranges::max_element(
       counts, {}, [](const auto& one) { return one.first.first * one.second; });
-  return fmt::format("{} block{} of {} bytes from the thread {}", count,
-                     count == 1 ? "" : "s", kind.first, kind.second);
+  return fmt::format("{} block{} of {} bytes, allocated by the thread {}",
+                     count, count == 1 ? "" : "s", kind.first, kind.second);
 }
 
 }  // namespace harness::server_sim

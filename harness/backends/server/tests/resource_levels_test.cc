@@ -16,9 +16,11 @@ namespace {
 
 using Sample = Timeline::Sample;
 
-// Returns the violation's key if member 2 has `level(requests)` of `field`.
-std::string VerdictOn(uint64_t Sample::* field,
-                      const std::function<uint64_t(uint64_t)>& level) {
+using Level = std::function<uint64_t(uint64_t)>;
+
+// Returns the violation if member 2 has `level(requests)` of `field`.
+invariants::Violation ViolationOf(uint64_t Sample::* field,
+                                  const Level& level) {
   invariants::Milestones goals;
   std::vector<std::string> notes;
   server_sim::Run run({.setup = {}, .link_kb_per_s = 1});
@@ -31,12 +33,24 @@ std::string VerdictOn(uint64_t Sample::* field,
       levels.Add(id, sample);
     }
     if (requests != end) continue;
+    levels.Counter(1, "terms") = requests;
+    levels.Counter(2, "timeouts") = requests / 100;
+    levels.Counter(2, "snapshots") = std::min<uint64_t>(requests, 5000);
     levels.EndPeriod(requests);
     if (end > 2000 && !levels.IsInDoubt()) break;
     end *= 2;
   }
-  const auto& violation = run.events.violation();
-  return violation ? violation->key : "";
+  return run.events.violation().value_or(invariants::Violation());
+}
+
+std::string VerdictOn(uint64_t Sample::* field, const Level& level) {
+  return ViolationOf(field, level).key;
+}
+
+TEST(ResourceLevels, ListsTheMembersCountersThatGrewInEveryPeriod) {
+  const std::string evidence =
+      ViolationOf(&Sample::timers, [](uint64_t n) { return n / 100; }).evidence;
+  EXPECT_TRUE(evidence.ends_with("grew with it: 140 timeouts")) << evidence;
 }
 
 TEST(ResourceLevels, NamesTheResourceThatGrows) {
@@ -80,7 +94,8 @@ TEST(HeapLedger, CountsWhatAMemberHoldsAndNothingElse) {
     blocks.emplace_back(5000, 'x');
   }
   EXPECT_NEAR(static_cast<double>(ledger.bytes(1)), 1000, 16);
-  EXPECT_TRUE(ledger.DescribeNewBlocks(1, 0).ends_with("from the thread a"));
+  EXPECT_TRUE(
+      ledger.DescribeNewBlocks(1, 0).ends_with("allocated by the thread a"));
   blocks.clear();
   EXPECT_EQ(ledger.bytes(1), 0U);
   {
