@@ -14,8 +14,8 @@
 namespace harness {
 namespace {
 
-std::string OptionName(uint64_t option,
-                       std::initializer_list<const char*> names) {
+std::string WordsOfOption(uint64_t option,
+                          std::initializer_list<const char*> names) {
   return option < names.size() ? names.begin()[option] : "";
 }
 
@@ -44,9 +44,9 @@ std::string DecodeCrash(uint64_t option, Drive drive) {
 std::string DecodeLiveness(uint64_t option, uint64_t nodes) {
   const std::optional<SettleOption> phase = DecodeSettling(option);
   if (!phase) return "no such liveness phase";
-  return OptionName(std::to_underlying(phase->settling),
-                    {"all faults end", "only a quorum restarts", "",
-                     "nodes catch up without new writes"}) +
+  return WordsOfOption(std::to_underlying(phase->settling),
+                       {"all faults end", "only a quorum restarts", "",
+                        "nodes catch up without new writes"}) +
          fmt::to_string(fmt::join(Describe(phase->faults, nodes), ", "));
 }
 
@@ -66,15 +66,16 @@ std::string DecodeOption(const Action& action, const Setup& setup) {
     case Verb::kPropose:
       return drive == Drive::kNode
                  ? ""
-                 : OptionName(option % 3, {"put", "delete", "compare-and-set"});
+                 : WordsOfOption(option % 3,
+                                 {"put", "delete", "compare-and-set"});
     case Verb::kChange:
-      return OptionName(option,
-                        {"add a voter", "remove", "add a learner", "update"});
+      return WordsOfOption(
+          option, {"add a voter", "remove", "add a learner", "update"});
     case Verb::kReport:
       return drive == Drive::kNode
                  ? ""
-                 : OptionName(option, {"the snapshot arrived",
-                                       "the snapshot was lost"});
+                 : WordsOfOption(option, {"the snapshot arrived",
+                                          "the snapshot was lost"});
     case Verb::kPartition:
       return "nodes " + IdsInMask(option) + " from the others";
     case Verb::kMend:

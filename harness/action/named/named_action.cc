@@ -128,6 +128,36 @@ raft::Result<Action> ParseRow(const NamedAction& row,
   return unused ? AddUnused(*unused, *action, table) : action;
 }
 
+std::string WithOptionName(const Action& action, const ActionTable& table) {
+  std::string text = Describe(action);
+  const std::string name = NameOfOption(action, table.option_names);
+  if (name.empty()) return text;
+  if (action.option == 0)
+    return action.verb == Verb::kChange ? text + " option=" + name : text;
+  const std::string number = fmt::format("option={}", action.option);
+  return text.replace(text.find(number), number.size(), "option=" + name);
+}
+
+raft::Result<Action> ParseWithOptionName(
+    Verb verb, std::span<const std::string_view> words,
+    const ActionTable& table) {
+  constexpr std::string_view kKey = "option=";
+  std::string text;
+  for (const std::string_view word : words) {
+    if (!word.starts_with(kKey) ||
+        word.find_first_not_of("0123456789", kKey.size()) ==
+            std::string_view::npos) {
+      text += fmt::format("{} ", word);
+      continue;
+    }
+    const raft::Result<uint64_t> option =
+        ParseOptionName(verb, word.substr(kKey.size()), table.option_names);
+    if (!option) return std::unexpected(option.error());
+    text += fmt::format("{}{} ", kKey, *option);
+  }
+  return ParseAction(text);
+}
+
 }  // namespace
 
 Action WithDigits(
@@ -165,7 +195,7 @@ Action WithoutUnused(const Action& action, const ActionTable& table) {
 
 std::string Describe(const Action& action, const ActionTable& table) {
   const NamedAction* const row = table.Find(action);
-  if (row == nullptr) return Describe(action);
+  if (row == nullptr) return WithOptionName(action, table);
   std::string text(row->name);
   for (const Parameter& parameter : row->parameters) {
     const uint64_t value = parameter(action);
@@ -195,7 +225,8 @@ raft::Result<Action> ParseAction(std::string_view text,
   if (row != table.rows.end()) {
     return ParseRow(*row, std::span(words).subspan(1), table);
   }
-  if (ParseAction(words[0])) return ParseAction(text);
+  if (const auto bare = ParseAction(words[0]))
+    return ParseWithOptionName(bare->verb, words, table);
   return BadAction(fmt::format(
       "unknown verb '{}'; this backend's own actions are {}", words[0],
       fmt::join(table.rows | std::views::transform(&NamedAction::name), ", ")));

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "harness/action/action.h"
+#include "harness/action/named/option_names.h"
 #include "raft/base/error.h"
 
 namespace harness {
@@ -58,6 +59,7 @@ struct NamedAction {
 struct ActionTable {
   std::string_view backend;  // As a heading of the manual.
   std::vector<NamedAction> rows;
+  OptionNames option_names = {};  // For the actions that have no row.
   // Returns the `option` of the action's row.
   uint64_t (*row_option)(const Action& action) = [](const Action& action) {
     return action.option;
@@ -67,8 +69,8 @@ struct ActionTable {
   const NamedAction* Find(const Action& action) const;
 };
 
-// `reset_connection stream=appends after_bytes=1400`, or as Describe(action) if
-// the table has no row for it. Digits without an effect follow `unused=`.
+// `reset_connection stream=appends after_bytes=1400`, or else Describe(action)
+// with a name for its option. Digits without an effect follow `unused=`.
 std::string Describe(const Action& action, const ActionTable& table);
 // The reverse, which also accepts all that ParseAction(text) does. kBadBytes.
 raft::Result<Action> ParseAction(std::string_view text,

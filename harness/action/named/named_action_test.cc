@@ -32,6 +32,30 @@ TEST(NamedAction, TheNumbersOfStoredTracesKeepTheirMeaning) {
       {SubjectFaults(), "fail node=1 option=6",
        "storage_errors node=1 skip=2 count=3"},
       {SubjectFaults(), "fail node=1 option=12", "fail node=1 option=12"},
+      {CoreFaults(), "crash node=1", "crash node=1"},
+      {CoreFaults(), "crash node=1 option=2",
+       "crash node=1 option=keep_first:2"},
+      {SubjectFaults(), "crash node=1 option=1000000",
+       "crash node=1 option=keep_all"},
+      {DiskFaults(), "crash node=1 option=102",
+       "crash node=1 option=keep_first:2"},
+      {DiskFaults(), "crash node=1 option=2",
+       "crash node=1 option=keep_some:2"},
+      {NodeFaults(), "crash node=1 option=1", "crash node=1 option=keep_all"},
+      {DiskFaults(), "restart node=1 option=18",
+       "restart node=1 option=fsync:2"},
+      {NodeFaults(), "restart node=1 option=7 until_idle",
+       "restart node=1 option=power_cut:3 until_idle"},
+      {NodeFaults(), "restart node=1 option=6",
+       "restart node=1 option=disk_error:3"},
+      {CoreFaults(), "change node=1 peer=2",
+       "change node=1 peer=2 option=add_voter"},
+      {NodeFaults(), "change node=1 peer=2 option=2",
+       "change node=1 peer=2 option=add_learner"},
+      {CoreFaults(), "settle option=3", "settle option=quiet"},
+      {CoreFaults(), "settle option=1570", "settle option=down:2,slow:3"},
+      {NodeFaults(), "settle option=9223372036854775838",
+       "settle option=full_disk:1"},
       {NodeFaults(), "fail node=1 option=135 until_idle",
        "cut_file node=1 until_idle"},
       {NodeFaults(), "fail node=2 option=133", "flip_file_bit node=2"},
@@ -62,6 +86,35 @@ TEST(NamedAction, TheNumbersOfStoredTracesKeepTheirMeaning) {
     EXPECT_EQ(Describe(action), numbers);
     EXPECT_EQ(Describe(action, table), named);
     EXPECT_EQ(ParseAction(named, table).value(), action) << named;
+  }
+}
+
+TEST(NamedAction, EveryOptionSurvivesItsName) {
+  for (const ActionTable* table : ActionTables()) {
+    for (const Verb verb :
+         {Verb::kCrash, Verb::kRestart, Verb::kChange, Verb::kSettle}) {
+      for (uint64_t option = 0; option < 2100; ++option) {
+        const Action action = {.verb = verb, .option = option};
+        const std::string text = Describe(action, *table);
+        ASSERT_EQ(ParseAction(text, *table).value(), action) << text;
+      }
+    }
+  }
+}
+
+TEST(NamedAction, AWrongOptionGetsTheNamesOfItsBackend) {
+  EXPECT_EQ(ParseAction("crash node=1 option=keep_first:1", NodeFaults())
+                .error()
+                .detail,
+            "the option of crash must be a number, keep_none, keep_all, "
+            "keep_some:2..7; not 'keep_first:1'");
+  for (const char* text :
+       {"crash option=keep_some", "crash option=keep_all:1", "crash option=-1",
+        "restart option=disk_error:0", "tick option=remove",
+        "settle option=down:0", "settle option=down:21",
+        "settle option=down:1,slow:1", "settle option=down:1,",
+        "settle option=stalled:1,full_disk:2"}) {
+    EXPECT_FALSE(ParseAction(text, NodeFaults()).has_value()) << text;
   }
 }
 

@@ -129,7 +129,7 @@ std::vector<NamedAction> Rows() {
 
 const ActionTable& NodeFaults() {
   static const ActionTable table = {"The threaded node", node_fault::Rows(),
-                                    node_fault::RowOptionOf};
+                                    NodeOptionNames(), node_fault::RowOptionOf};
   return table;
 }
 

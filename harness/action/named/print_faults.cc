@@ -46,6 +46,15 @@ With whole servers, they need `phase=faults`:
 | `kill`, `crash`, `restart` | A kill closes the connections. A power cut closes none; after the restart, data and keep-alive probes get a reset. |
 | `cut`, `isolate`, `mend` | The link from `node` to `peer`, or all links of `node`, carry nothing until they are healed. |
 
+Except with servers, these actions take a name or a number as their `option`, as in `crash node=1 option=keep_all`. The first name is the default.
+
+| Action | Names |
+|---|---|
+| `crash` | The unsynced writes that survive: `keep_none`, `keep_all`, `keep_first:N` (not with the node), or with files the selection `keep_some:N`. |
+| `restart` | No fault. With `drive=disk`, `CALL:N` is a `file_error` that skips N calls. With the node, `power_cut:N` or `disk_error:N` follows N file operations, modulo 24. |
+| `change` | `add_voter`, `remove`, `add_learner`, `update` |
+| `settle` | `all` faults end, only a `quorum` restarts, or nodes catch up while clients are `quiet`. `down:2,slow:3` keeps faults of those nodes, as do `isolated`, `no_receive`, `no_send`, `cut_links`, `stalled`, `hung_disk` and `full_disk`. |
+
 ## Named faults and requests
 
 The sections below list each backend's own actions.

@@ -13,7 +13,8 @@ const ActionTable& CoreFaults() {
         {kNodeParameter, {"writes_kept", &Action::option}},
         "The node's oldest unsynced write fails, or with `drive=atomic` its "
         "next one. The node stops, and `writes_kept` unsynced writes "
-        "survive."}}};
+        "survive."}},
+      CoreOptionNames()};
   return table;
 }
 
@@ -27,7 +28,8 @@ const ActionTable& DiskFaults() {
         {kNodeParameter,
          {"call", &Action::option, 1, kCalls, 0, FileDisk::kFailingNames},
          {"skip", &Action::option, kCalls}},
-        "`skip` calls of that kind succeed, and the next one fails."}}};
+        "`skip` calls of that kind succeed, and the next one fails."}},
+      DiskOptionNames()};
   return table;
 }
 
@@ -40,6 +42,7 @@ const ActionTable& SubjectFaults() {
         {kNodeParameter, storage_fault::kSkip, storage_fault::kCount},
         "The node's next `skip` storage calls succeed, and the following "
         "`count` fail."}},
+      CoreOptionNames(),
       [](const Action& action) { return action.option / kStorageFaults; }};
   return table;
 }
