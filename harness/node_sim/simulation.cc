@@ -19,8 +19,7 @@
 #include "harness/trace/replay.h"
 #include "harness/trace/trace.h"
 #include "harness/trace/watchdog.h"
-#include "harness/view/frames.h"
-#include "harness/view/story.h"
+#include "harness/view/presenter.h"
 #include "raft/base/error.h"
 
 namespace harness {

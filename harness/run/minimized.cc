@@ -14,8 +14,7 @@
 #include "harness/flags/terminal.h"
 #include "harness/trace/files.h"
 #include "harness/trace/minimize.h"
-#include "harness/view/frames.h"
-#include "harness/view/story.h"
+#include "harness/view/presenter.h"
 
 namespace harness {
 namespace {

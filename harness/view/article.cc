@@ -25,6 +25,15 @@ article li { font: 13px/1.7 var(--mono); }
 
 }  // namespace
 
+void AddOutcome(const Trace& trace, const ReplayResult& result, uint64_t step,
+                Frames& frames) {
+  frames.differs_at = result.differs_at;
+  if (const auto& shown =
+          result.violation ? result.violation : trace.violation) {
+    frames.violation = {*shown, step, !result.violation};
+  }
+}
+
 std::string AsHtmlText(std::string_view text) {
   std::string html;
   for (const char c : text) {

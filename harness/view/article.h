@@ -1,12 +1,18 @@
-// The parts that the pages without a script share.
+// The parts that the views of timelines and of calls share.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
+#include "harness/trace/replay.h"
 #include "harness/view/frames.h"
 
 namespace harness {
+
+// A violation that does not recur is shown as stored.
+void AddOutcome(const Trace& trace, const ReplayResult& result, uint64_t step,
+                Frames& frames);
 
 std::string AsHtmlText(std::string_view text);
 

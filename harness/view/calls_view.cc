@@ -7,7 +7,10 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/action/host.h"
+#include "harness/trace/replay.h"
 #include "harness/view/article.h"
+#include "harness/view/words.h"
 
 namespace harness {
 namespace {
@@ -61,7 +64,52 @@ std::string SeriesLines(Steps series) {
          CallLines(series.last(kShownAtEachEnd));
 }
 
+// A call that ends its process leaves no note.
+std::string CallWithoutNote(const Action& action) {
+  switch (action.verb) {
+    case Verb::kPropose:
+      return fmt::format("apply a command of client {}", action.client);
+    case Verb::kRetry:
+      return fmt::format("apply a retry of client {}", action.client);
+    case Verb::kRead:
+      return fmt::format("run a query of client {}", action.client);
+    case Verb::kRestore:
+      return "snapshot and restore";
+    default:
+      return Describe(action);
+  }
+}
+
 }  // namespace
+
+void RecordCalls(const Trace& trace, Frames& frames) {
+  frames.setup = ClusterOf(trace).settings.name + ": calls alone";
+  frames.steps.emplace_back().notes = {"open an instance, and add the members"};
+  uint64_t no_ops = 0;
+  const ReplayResult result = Replay(
+      trace, [&](uint64_t number, const Action& action, const World& world) {
+        ShownStep& step = frames.steps.emplace_back();
+        step.number = number;
+        step.action = action;
+        step.text = Describe(action);
+        step.no_op = world.record.no_ops != no_ops;
+        no_ops = world.record.no_ops;
+        const auto notes = HostOf(world).notes();
+        step.notes = {step.no_op
+                          ? fmt::format("“{}” is not applicable", step.text)
+                      : notes.empty() ? CallWithoutNote(action)
+                                      : notes.front()};
+      });
+  AddOutcome(trace, result, frames.steps.size() - 1, frames);
+}
+
+std::vector<std::string> CallSentences(const Frames& frames) {
+  std::vector<std::string> sentences;
+  sentences.reserve(frames.steps.size());
+  for (const ShownStep& step : frames.steps)
+    sentences.push_back(Sentence(step.notes.front()));
+  return sentences;
+}
 
 std::string CallsText(const Frames& frames) {
   std::string text = fmt::format("{}\n", kCallsIntroduction);

@@ -8,7 +8,6 @@
 
 #include "harness/action/apply.h"
 #include "harness/action/host.h"
-#include "harness/action/host_parts.h"
 #include "harness/action/look_at.h"
 #include "harness/trace/end_of_run.h"
 #include "harness/trace/replay.h"
@@ -22,19 +21,10 @@
 #include "harness/view/shown_node.h"
 #include "harness/view/stall.h"
 #include "harness/view/subject_words.h"
-#include "harness/world/setup.h"
 #include "harness/world/world.h"
 
 namespace harness {
 namespace {
-
-std::string OriginOf(const Trace& trace) {
-  std::string origin = fmt::format("{} actions", trace.actions.size());
-  if (!trace.strategy.empty()) {
-    origin += fmt::format(", strategy {}, seed {}", trace.strategy, trace.seed);
-  }
-  return origin;
-}
 
 // The node that a violation of no_panic or no_hang names, or kNone.
 raft::NodeId FailedNode(const invariants::Violation& violation) {
@@ -64,64 +54,6 @@ std::vector<std::string> NotesToShow(std::span<const std::string> notes,
     shown.emplace_back(note);
   }
   return shown;
-}
-
-// A violation that does not recur is shown as stored.
-void AddOutcome(const Trace& trace, const ReplayResult& result, uint64_t step,
-                Frames& frames) {
-  frames.differs_at = result.differs_at;
-  if (const auto& shown =
-          result.violation ? result.violation : trace.violation) {
-    frames.violation = {*shown, step, !result.violation};
-  }
-}
-
-void RecordTimeline(const Trace& trace, Frames& frames) {
-  std::shared_ptr<const Host> host;
-  const ReplayResult result = Replay(
-      trace,
-      [&](uint64_t, const Action&, const World& world) { host = world.host; });
-  if (host != nullptr) {
-    frames.timeline = dynamic_cast<const VirtualTimeHost&>(*host).timeline();
-  }
-  AddOutcome(trace, result, result.actions, frames);
-}
-
-// A call that ends its process leaves no note.
-std::string CallWithoutNote(const Action& action) {
-  switch (action.verb) {
-    case Verb::kPropose:
-      return fmt::format("apply a command of client {}", action.client);
-    case Verb::kRetry:
-      return fmt::format("apply a retry of client {}", action.client);
-    case Verb::kRead:
-      return fmt::format("run a query of client {}", action.client);
-    case Verb::kRestore:
-      return "snapshot and restore";
-    default:
-      return Describe(action);
-  }
-}
-
-// Each step gets its call and the result as its only note.
-void RecordCalls(const Trace& trace, Frames& frames) {
-  frames.steps.emplace_back().notes = {"open an instance, and add the members"};
-  uint64_t no_ops = 0;
-  const ReplayResult result = Replay(
-      trace, [&](uint64_t number, const Action& action, const World& world) {
-        ShownStep& step = frames.steps.emplace_back();
-        step.number = number;
-        step.action = action;
-        step.text = Describe(action);
-        step.no_op = world.record.no_ops != no_ops;
-        no_ops = world.record.no_ops;
-        const auto notes = HostOf(world).notes();
-        step.notes = {step.no_op
-                          ? fmt::format("“{}” is not applicable", step.text)
-                      : notes.empty() ? CallWithoutNote(action)
-                                      : notes.front()};
-      });
-  AddOutcome(trace, result, frames.steps.size() - 1, frames);
 }
 
 // Builds the frames step by step.
@@ -424,25 +356,7 @@ std::string_view Name(Fate fate) {
   return "lost";
 }
 
-Frames FramesOf(const Trace& trace, std::string title) {
-  Frames frames;
-  frames.title = std::move(title);
-  frames.capabilities =
-      BackendOf(trace)->capabilities(ClusterOf(trace).settings);
-  frames.setup = DescribeCluster(ClusterWithoutDefaults(trace));
-  frames.fault_model_note = FaultModelNote(trace.setup);
-  frames.origin = OriginOf(trace);
-  frames.nodes = trace.setup.total();
-  frames.members = trace.setup.members();
-  if (frames.can(Capability::kVirtualTime)) {
-    RecordTimeline(trace, frames);
-    return frames;
-  }
-  if (frames.can(Capability::kCallsOnly)) {
-    frames.setup = ClusterOf(trace).settings.name + ": calls alone";
-    RecordCalls(trace, frames);
-    return frames;
-  }
+void RecordSteps(const Trace& trace, Frames& frames) {
   Filmer filmer(trace, frames);
   for (const Action& action : trace.actions) {
     std::optional<invariants::Violation> violation;
@@ -465,7 +379,6 @@ Frames FramesOf(const Trace& trace, std::string title) {
   if (!frames.violation && trace.violation) {
     frames.violation = {*trace.violation, frames.steps.size() - 1, true};
   }
-  return frames;
 }
 
 }  // namespace harness

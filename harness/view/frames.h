@@ -198,6 +198,6 @@ struct Frames {
 
 // Makes the trace happen, up to where something falls. Differing fingerprints
 // are noted and end nothing.
-Frames FramesOf(const Trace& trace, std::string title);
+void RecordSteps(const Trace& trace, Frames& frames);
 
 }  // namespace harness

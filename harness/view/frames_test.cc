@@ -9,6 +9,7 @@
 #include "harness/action/apply.h"
 #include "harness/trace/replay.h"
 #include "harness/view/flights.h"
+#include "harness/view/presenter.h"
 #include "harness/view/sample.h"
 #include "harness/view/settle_parts.h"
 #include "harness/view/shown_entries.h"

@@ -4,10 +4,8 @@
 #include <utility>
 
 #include "harness/view/badges.h"
-#include "harness/view/calls_view.h"
 #include "harness/view/page.h"
 #include "harness/view/story.h"
-#include "harness/view/timeline_view.h"
 #include "harness/view/words.h"
 #include "raft/describe/name.h"
 
@@ -168,9 +166,7 @@ std::string JsonOf(const Frames& frames) {
   return safe;
 }
 
-std::string PageOf(const Frames& frames) {
-  if (frames.can(Capability::kVirtualTime)) return TimelinePage(frames);
-  if (frames.can(Capability::kCallsOnly)) return CallsPage(frames);
+std::string StepsPage(const Frames& frames) {
   std::string page(PagePart("html"));
   Fill(page, "/*style*/", PagePart("css"));
   Fill(page, "/*script*/", PagePart("js"));

@@ -13,6 +13,6 @@ namespace harness {
 std::string JsonOf(const Frames& frames);
 
 // The whole page.
-std::string PageOf(const Frames& frames);
+std::string StepsPage(const Frames& frames);
 
 }  // namespace harness

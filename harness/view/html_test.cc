@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "harness/view/presenter.h"
 #include "harness/view/sample.h"
 
 namespace harness {

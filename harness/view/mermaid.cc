@@ -67,32 +67,40 @@ void AddStep(const Frames& frames, uint64_t number, std::string& text) {
   note_over(node >= 1 && node <= frames.nodes ? node : 1);
 }
 
+std::string DiagramHead(const Frames& frames) {
+  return fmt::format("sequenceDiagram\n  %% {}: {}\n", Escaped(frames.title),
+                     Escaped(frames.setup));
+}
+
 }  // namespace
 
-std::string MermaidOf(const Frames& frames) {
-  std::string text = fmt::format("sequenceDiagram\n  %% {}: {}\n",
-                                 Escaped(frames.title), Escaped(frames.setup));
-  if (frames.can(Capability::kVirtualTime)) {
-    for (const Timeline::Event& event : frames.timeline.events) {
-      if (event.kind == Timeline::Kind::kLog) continue;
-      text += fmt::format("  Note over {}: {} ms, {}\n",
-                          event.node == raft::kNone
-                              ? "cluster"
-                              : fmt::format("member{}", event.node),
-                          event.time_ms, Escaped(event.text));
-    }
-    if (!frames.violation) return text;
-    return text + fmt::format("  Note over cluster: {}\n",
-                              Escaped(VerdictSentence(frames)));
+std::string TimelineMermaid(const Frames& frames) {
+  std::string text = DiagramHead(frames);
+  for (const Timeline::Event& event : frames.timeline.events) {
+    if (event.kind == Timeline::Kind::kLog) continue;
+    text += fmt::format("  Note over {}: {} ms, {}\n",
+                        event.node == raft::kNone
+                            ? "cluster"
+                            : fmt::format("member{}", event.node),
+                        event.time_ms, Escaped(event.text));
   }
-  if (frames.can(Capability::kCallsOnly)) {
-    for (const ShownStep& step : frames.steps) {
-      text += fmt::format("  caller->>machine: {}. {}\n", step.number,
-                          Escaped(step.notes.front()));
-    }
-    return text + fmt::format("  Note over caller,machine: {}\n",
-                              Escaped(VerdictSentence(frames)));
+  if (!frames.violation) return text;
+  return text + fmt::format("  Note over cluster: {}\n",
+                            Escaped(VerdictSentence(frames)));
+}
+
+std::string CallsMermaid(const Frames& frames) {
+  std::string text = DiagramHead(frames);
+  for (const ShownStep& step : frames.steps) {
+    text += fmt::format("  caller->>machine: {}. {}\n", step.number,
+                        Escaped(step.notes.front()));
   }
+  return text + fmt::format("  Note over caller,machine: {}\n",
+                            Escaped(VerdictSentence(frames)));
+}
+
+std::string StepsMermaid(const Frames& frames) {
+  std::string text = DiagramHead(frames);
   for (raft::NodeId id = 1; id <= frames.nodes; ++id) {
     text += fmt::format("  participant n{} as node {}\n", id, id);
   }

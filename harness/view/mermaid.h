@@ -10,6 +10,8 @@ namespace harness {
 // A `sequenceDiagram`. A message is drawn in the step in which it arrives or is
 // lost, since such diagrams know no time on the way; what is still in flight is
 // left out. Meant for minimized traces: renderers refuse very long ones.
-std::string MermaidOf(const Frames& frames);
+std::string StepsMermaid(const Frames& frames);
+std::string TimelineMermaid(const Frames& frames);
+std::string CallsMermaid(const Frames& frames);
 
 }  // namespace harness

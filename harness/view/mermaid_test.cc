@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/view/presenter.h"
 #include "harness/view/sample.h"
 
 namespace harness {

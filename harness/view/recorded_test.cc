@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/view/scenes.h"
+#include "harness/view/presenter.h"
 #include "harness/view/story.h"
 #include "raft/cluster/recording/moment.h"
 #include "raft/types.h"

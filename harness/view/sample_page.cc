@@ -8,7 +8,7 @@
 
 #include "harness/flags/checked_output.h"
 #include "harness/view/frames.h"
-#include "harness/view/html.h"
+#include "harness/view/presenter.h"
 #include "harness/view/sample.h"
 
 int main(int argc, char** argv) {

@@ -17,11 +17,6 @@
 namespace harness {
 namespace {
 
-std::string Sentence(std::string text) {
-  if (!text.empty() && text[0] >= 'a' && text[0] <= 'z') text[0] -= 'a' - 'A';
-  return text + ".";
-}
-
 class Teller {
  public:
   Teller(const Frames& frames, uint64_t number, bool names_threads)
@@ -407,11 +402,6 @@ std::string Beginning(const Frames& frames) {
 
 std::vector<std::string> StoryOf(const Frames& frames, bool names_threads) {
   std::vector<std::string> story;
-  if (frames.can(Capability::kCallsOnly)) {
-    for (const ShownStep& step : frames.steps)
-      story.push_back(Sentence(step.notes.front()));
-    return story;
-  }
   story.push_back(Beginning(frames));
   for (uint64_t step = 1; step < frames.steps.size(); ++step) {
     story.push_back(Teller(frames, step, names_threads).Tell());

@@ -21,6 +21,6 @@ std::string FallOf(const Frames& frames);
 
 // All of it, numbered. If the violation concerns a state machine, the text
 // opens with the calls of the state machines.
-std::string StoryText(const Frames& frames);
+std::string StepsStory(const Frames& frames);
 
 }  // namespace harness

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "harness/action/liveness/lasting.h"
+#include "harness/view/presenter.h"
 #include "harness/view/sample.h"
 
 namespace harness {

@@ -3,15 +3,12 @@
 
 #include <algorithm>
 #include <array>
-#include <cstddef>
 #include <string>
 #include <string_view>
-#include <vector>
 
-#include "harness/view/calls_view.h"
 #include "harness/view/frames.h"
 #include "harness/view/story.h"
-#include "harness/view/timeline_view.h"
+#include "harness/view/story_lines.h"
 #include "harness/view/words.h"
 
 namespace harness {
@@ -59,10 +56,7 @@ std::string FallOf(const Frames& frames) {
                      shown.what.evidence);
 }
 
-std::string StoryText(const Frames& frames) {
-  if (frames.can(Capability::kVirtualTime))
-    return TimelineText(frames, /*with_log=*/false);
-  if (frames.can(Capability::kCallsOnly)) return CallsText(frames);
+std::string StepsStory(const Frames& frames) {
   const std::string violation = FallOf(frames);
   const std::string calls = MachineCalls(frames);
   std::string text;
@@ -72,12 +66,8 @@ std::string StoryText(const Frames& frames) {
         "The steps with a visible effect:\n",
         calls, violation);
   }
-  const std::vector<std::string> story =
-      StoryOf(frames, /*names_threads=*/calls.empty());
-  for (size_t step = 0; step < story.size(); ++step) {
-    if (story[step].empty()) continue;
-    text += fmt::format("{}. {}\n", NumberOf(frames.steps[step]), story[step]);
-  }
+  text +=
+      NumberedLines(frames, StoryOf(frames, /*names_threads=*/calls.empty()));
   if (frames.violation && !calls.empty()) {
     text += fmt::format("This ends in the violation of {} above.\n",
                         frames.violation->what.invariant);

@@ -9,7 +9,7 @@
 
 #include "harness/action/check_properties.h"
 #include "harness/flags/wrap.h"
-#include "harness/view/story.h"
+#include "harness/view/presenter.h"
 #include "harness/world/printable.h"
 
 namespace harness {
@@ -68,7 +68,7 @@ std::string TestSourceOf(const Trace& trace, const Frames& frames,
       trace.backend->properties.empty()) {
     text += "  FAIL() << \"Replace this line with the scenario's Always.\";\n";
   }
-  const std::vector<std::string> story = StoryOf(frames);
+  const std::vector<std::string> story = SentencesOf(frames);
   std::vector<std::string> comments(trace.actions.size() + 1);
   for (size_t i = 1; i < story.size(); ++i) {
     const ShownStep& step = frames.steps[i];

@@ -8,7 +8,6 @@
 
 #include "harness/view/badges.h"
 #include "harness/view/story.h"
-#include "harness/view/timeline_view.h"
 #include "harness/view/words.h"
 
 namespace harness {
@@ -268,18 +267,9 @@ class Drawer {
 
 }  // namespace
 
-std::string TextOf(const Frames& frames) {
-  if (frames.can(Capability::kVirtualTime))
-    return TimelineText(frames, /*with_log=*/true);
-  if (frames.can(Capability::kCallsOnly)) return StoryText(frames);
-  return Drawer(frames, kWidth, /*lane_min=*/18).Draw();
-}
-
-std::string TextOf(const Frames& frames, size_t width) {
-  if (frames.can(Capability::kVirtualTime) ||
-      frames.can(Capability::kCallsOnly))
-    return TextOf(frames);
-  return Drawer(frames, width, /*lane_min=*/8).Draw();
+std::string StepsText(const Frames& frames, std::optional<size_t> width) {
+  return Drawer(frames, width.value_or(kWidth), /*lane_min=*/width ? 8 : 18)
+      .Draw();
 }
 
 }  // namespace harness

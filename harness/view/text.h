@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 
 #include "harness/view/frames.h"
@@ -9,9 +10,8 @@
 namespace harness {
 
 // UTF-8; about 120 columns wide, more if there are many nodes.
-std::string TextOf(const Frames& frames);
-// With lanes that fit into `width` columns, if each can have eight: labels are
-// shortened for that.
-std::string TextOf(const Frames& frames, size_t width);
+// With a `width`, the lanes fit into it, if each can have eight columns: labels
+// are shortened for that.
+std::string StepsText(const Frames& frames, std::optional<size_t> width);
 
 }  // namespace harness

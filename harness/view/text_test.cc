@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "harness/view/presenter.h"
 #include "harness/view/sample.h"
 
 namespace harness {

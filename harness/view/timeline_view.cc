@@ -3,10 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <memory>
 #include <span>
 #include <string_view>
 #include <vector>
 
+#include "harness/action/host_parts.h"
+#include "harness/trace/replay.h"
 #include "harness/view/article.h"
 #include "harness/world/printable.h"
 
@@ -185,6 +188,17 @@ std::string ProgressPlots(const Timeline& timeline) {
 }
 
 }  // namespace
+
+void RecordTimeline(const Trace& trace, Frames& frames) {
+  std::shared_ptr<const Host> host;
+  const ReplayResult result = Replay(
+      trace,
+      [&](uint64_t, const Action&, const World& world) { host = world.host; });
+  if (host != nullptr) {
+    frames.timeline = dynamic_cast<const VirtualTimeHost&>(*host).timeline();
+  }
+  AddOutcome(trace, result, result.actions, frames);
+}
 
 std::string TimelineText(const Frames& frames, bool with_log) {
   std::string text = fmt::format("{}\n\n{}\n{}\n", frames.setup,

@@ -7,6 +7,8 @@
 
 namespace harness {
 
+void RecordTimeline(const Trace& trace, Frames& frames);
+
 // A line per event. `with_log` adds the members' log lines.
 std::string TimelineText(const Frames& frames, bool with_log);
 // A page that plots each member's applied index and the bytes sent to it, or

@@ -19,12 +19,9 @@
 #include "harness/trace/backend_flags_command.h"
 #include "harness/trace/files.h"
 #include "harness/view/frames.h"
-#include "harness/view/html.h"
-#include "harness/view/mermaid.h"
+#include "harness/view/presenter.h"
 #include "harness/view/recorded.h"
-#include "harness/view/story.h"
 #include "harness/view/test_source.h"
-#include "harness/view/text.h"
 #include "raft/cluster/recording/moment.h"
 
 namespace harness {
@@ -67,7 +64,7 @@ raft::Result<Frames> FramesOfTrace(const std::string& text,
     return std::unexpected(*error);
   frames.replay = flags.CommandFor("replay", path) + " --verbose";
   if (!options.test) return frames;
-  if (frames.can(Capability::kVirtualTime)) {
+  if (frames.steps.empty()) {
     return raft::Fail(raft::ErrorCode::kBadConfig,
                       "--test: scenarios do not run whole servers; keep the "
                       "trace as the test");

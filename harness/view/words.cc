@@ -85,6 +85,11 @@ std::string Entries(const Frames& frames, std::span<const size_t> entries) {
   return text + fmt::format(" of term {}", term);
 }
 
+std::string Sentence(std::string text) {
+  if (!text.empty() && text[0] >= 'a' && text[0] <= 'z') text[0] -= 'a' - 'A';
+  return text + ".";
+}
+
 std::string NumberOf(const ShownStep& step) {
   if (step.folded_from != 0)
     return fmt::format("{}-{}", step.folded_from, step.number);

@@ -24,6 +24,9 @@ std::string Entries(raft::Index low, raft::Index high);
 // The same of positions in the pool, with the term if they share one.
 std::string Entries(const Frames& frames, std::span<const size_t> entries);
 
+// With a capital letter and a full stop.
+std::string Sentence(std::string text);
+
 // The number of a step: `18`, or `18.3` for a part of a settle phase.
 std::string NumberOf(const ShownStep& step);
 // `the first 784 rounds, terms 2 to 80, are left out`; empty if nothing is.

@@ -15,9 +15,8 @@
 #include "harness/trace/trace.h"
 #include "harness/view/frames.h"
 #include "harness/view/html.h"
-#include "harness/view/mermaid.h"
+#include "harness/view/presenter.h"
 #include "harness/view/story.h"
-#include "harness/view/text.h"
 #include "harness/world/setup.h"
 #include "harness/world/world.h"
 
