@@ -44,14 +44,20 @@ std::string WithCode(std::string_view help) {
   return fmt::format("{}", fmt::join(words, " "));
 }
 
+std::string CoreValues(const SetupField& field) {
+  constexpr std::string_view kRange = "a number from ";
+  const ValueNames names = NamesOf(field);
+  if (names.is_node_set) return "nodes";
+  const std::string text = AllowedValues(names, field.least, field.most);
+  if (text.starts_with(kRange)) return text.substr(kRange.size());
+  return text.substr(0, text.find(" ("));
+}
+
 void PrintCore() {
   for (const SetupField& field : SetupFields()) {
-    const ValueNames names = NamesOf(field);
-    fmt::print("| `{}` | {} | `{}` | {} |\n", field.name,
-               names.is_node_set
-                   ? "a set of nodes"
-                   : AllowedValues(names, field.least, field.most),
-               FormatValue(names, Setup().*field.member), WithCode(field.help));
+    fmt::print("| `{}` | {} | `{}` | {} |\n", field.name, CoreValues(field),
+               FormatValue(NamesOf(field), Setup().*field.member),
+               WithCode(field.help));
   }
 }
 

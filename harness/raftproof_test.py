@@ -207,6 +207,7 @@ def explains_to_programs():
     assert drive["values"]["async"] == 2 and drive["max"] == 6, drive
     assert not any(chosen.values()), chosen
     expect(raftproof("explain", "disk", "full"), 0, "disk full (counter)")
+    expect(raftproof("explain", "vote refused"), 0, "Needs: 2 nodes; labelled messages.")
 
 
 def each_help_lists_its_own_exit_codes():

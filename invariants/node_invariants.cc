@@ -12,7 +12,9 @@ namespace {
 constexpr auto kNodeInvariants = std::to_array<Invariant>({
     {"calls_end_once",
      "Every call on a node ends exactly once, by its deadline or when the node "
-     "stops.",
+     "stops. Unless it is idempotent, it is forwarded and committed at most "
+     "once. An entry completes at most one call, which began before it. A "
+     "refused call has no effect.",
      nullptr, 0, Topic::kClients, Level::kBlackBox},
     {"refusals_have_a_cause",
      "A call or a snapshot fails only for a cause that the simulator has "
@@ -22,7 +24,8 @@ constexpr auto kNodeInvariants = std::to_array<Invariant>({
     {"failures_stop_the_node",
      "A node whose disk or state machine has failed calls on_failure once and "
      "does nothing more. Stop reports a failed write. No error that "
-     "affects the disk is ignored.",
+     "affects the disk is ignored, and a node that cannot read a file for a "
+     "follower stops.",
      nullptr, 0, Topic::kDurability, Level::kBlackBox},
     {"lost_members_stop",
      "A member that receives evidence of its lost data stops, and does not "

@@ -13,11 +13,10 @@ HEAD = """\
      ci/refresh -->
 
 Each target checks a property, not only the absence of crashes. [`ci/fuzz`](fuzzing.md) and
-`ci/campaign --engines` take these names. Each has its corpus in a folder of `corpus/fuzz/`. The inputs of the kinds
-`core_cluster` and `node_cluster` are [schedules](fuzzing.md#schedule-fuzzers).
+`ci/campaign --engines` take these names. Each has its corpus in a folder of `corpus/fuzz/`.
 
-| Target | Package | Kind | Checks |
-|---|---|---|---|
+| Target | Checks |
+|---|---|
 """
 
 
@@ -27,7 +26,7 @@ def render() -> str:
         if not target.checks:
             sys.exit(f"{target.label}: describe its property in the attribute `checks`")
         package = target.label[2:].partition(":")[0]
-        rows.append(f"| `{name}` | `{package}` | `{target.kind}` | {target.checks} |\n")
+        rows.append(f"| `{name}` (`{package}`) | {target.checks} |\n")
     return HEAD + "".join(rows)
 
 

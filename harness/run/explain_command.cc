@@ -21,6 +21,7 @@
 #include "harness/world/named_values.h"
 #include "harness/world/setup.h"
 #include "invariants/all.h"
+#include "invariants/goal_needs_text.h"
 #include "invariants/milestones.h"
 #include "invariants/node_invariants.h"
 #include "invariants/server_invariants.h"
@@ -138,6 +139,10 @@ std::vector<Term> Terms() {
     const auto milestone = static_cast<invariants::Milestone>(i);
     terms.push_back({"counter", invariants::Name(milestone),
                      std::string(invariants::Meaning(milestone))});
+    const std::string needs = invariants::DescribeNeeds(milestone);
+    if (needs.empty()) continue;
+    terms.back().values = fmt::format("\nNeeds: {}.", needs);
+    terms.back().range["needs"] = needs;
   }
   for (const auto& [name, meaning] : kCounts) {
     terms.push_back({"counter", name, std::string(meaning)});

@@ -329,6 +329,9 @@
 {"replica_effects-1", "entry {} is not a command: {}"},
 {"replica-1/2", "cannot load snapshot {}: {}"},
 
+// invariants/goal_needs_text.cc
+{"goal_needs_text-1", "the goal '{}' needs a mechanism without a text"},
+
 // invariants/linearizability/conflict_fuzz.cc
 {"conflict_fuzz-1", "model {}: by brute force, operations {:b} {} in conflict:\n{}"},
 {"conflict_fuzz-2", "are not"},
