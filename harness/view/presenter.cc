@@ -8,6 +8,7 @@
 #include "harness/view/html.h"
 #include "harness/view/mermaid.h"
 #include "harness/view/story.h"
+#include "harness/view/subject_words.h"
 #include "harness/view/text.h"
 #include "harness/view/timeline_view.h"
 #include "harness/world/setup.h"

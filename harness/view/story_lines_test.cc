@@ -22,12 +22,13 @@ Frames PhaseOf(size_t parts) {
   return frames;
 }
 
-const std::vector<std::string> kRounds = {
-    "Round 1: A.", "B.", "Round 2: A.", "B.", "Round 3: A.", "B.",
-    "Round 4: C.", "D.", "Round 5: A.", "B.", "Round 6: A.", "B."};
+std::vector<std::string> Rounds() {
+  return {"Round 1: A.", "B.", "Round 2: A.", "B.", "Round 3: A.", "B.",
+          "Round 4: C.", "D.", "Round 5: A.", "B.", "Round 6: A.", "B."};
+}
 
 TEST(StoryLines, ARepeatingRoundIsPrintedOnce) {
-  EXPECT_EQ(NumberedLines(PhaseOf(12), kRounds),
+  EXPECT_EQ(NumberedLines(PhaseOf(12), Rounds()),
             "8.1. Round 1: A.\n8.2. B.\n"
             "8.3-8.6. Steps 8.1 to 8.2 repeat 2 times, until round 3.\n"
             "8.7. Round 4: C.\n8.8. D.\n"
@@ -37,7 +38,7 @@ TEST(StoryLines, ARepeatingRoundIsPrintedOnce) {
 TEST(StoryLines, TheStepThatViolatesAnInvariantStays) {
   Frames frames = PhaseOf(12);
   frames.violation = {{"log_matching", "entry 3 differs"}, 11, false};
-  EXPECT_TRUE(NumberedLines(frames, kRounds).ends_with("\n8.12. B.\n"));
+  EXPECT_TRUE(NumberedLines(frames, Rounds()).ends_with("\n8.12. B.\n"));
 }
 
 TEST(StoryLines, TicksWithoutAnEffectShareALine) {
