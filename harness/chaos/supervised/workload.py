@@ -69,7 +69,7 @@ class Workload:
         if call.state != "ok":
             call.reason = result
         elif result is False:
-            call.state, call.reason = "refused", "by the server"
+            call.state, call.reason = "refused", "rejected by the server"
         else:
             call.result = self.checked_result(function, result)
             if function != "read":
