@@ -78,14 +78,19 @@ def unmodified_build(folder: pathlib.Path) -> relink.Relinker:
     return relink.Relinker(plan, folder)
 
 
+def chaos_command(server: str, checker: str, out: pathlib.Path, seed: int,
+                  limit: float) -> list[str | pathlib.Path]:
+    """The command that runs trials until one fails or the time is up."""
+    return [sys.executable, "-P", "-m", "harness.chaos.chaos", server, checker,
+            "--for", f"{limit:g}", "--seed", str(seed), "--until-fall", "--out", out]
+
+
 def run_trials(server, checker, bug, seed, limit):
     """Runs trials until one fails or the time is up. Returns the report."""
     out = OUT / bug.name
     chosen = bug.header.get("faults")
     done = children.run(
-        [sys.executable, "-P", "-m", "harness.chaos.chaos", server, checker,
-         "--for", f"{limit:g}", "--seed", str(seed),
-         "--until-fall", "--out", out,
+        [*chaos_command(server, checker, out, seed, limit),
          *([f"--faults={chosen}"] if chosen else [])],
         stdout=subprocess.DEVNULL)
     if done.returncode not in (0, 1, 3):
@@ -117,9 +122,8 @@ def supervise(server: str, checker: str, bug: PlantedBug,
     """Like `hunt`, with --server. The seconds include minimization."""
     out, began = OUT / bug.name, time.monotonic()
     done = children.run(
-        [sys.executable, "-P", "-m", "harness.chaos.chaos", server, checker,
-         "--server", options.server, "--for", f"{options.seconds:g}",
-         "--seed", str(options.seed), "--until-fall", "--out", out],
+        [*chaos_command(server, checker, out, options.seed, options.seconds),
+         "--server", options.server],
         stdout=subprocess.PIPE, text=True)
     if done.returncode not in (0, 1):
         print(done.stdout, flush=True)
