@@ -145,7 +145,7 @@ def store(path, entries, seconds, known):
     """Puts `entries` in place of what is stored of the same bugs and engines;
     forgets bugs that are not `known` any more. What was not hunted stays as it
     is."""
-    board = load(path)
+    board, release = load(path), version_of(ROOT)
     for entry in board["bugs"].values():
         for row in entry["engines"].values():
             row.setdefault("limit", board["seconds"])
@@ -154,7 +154,7 @@ def store(path, entries, seconds, known):
             continue  # It could not be built.
         old = board["bugs"].setdefault(name, {"engines": {}})
         engines = old["engines"] | {
-            engine: {**row, "release": version_of(ROOT)}
+            engine: {**row, "release": release}
             for engine, row in entry["engines"].items()}
         board["bugs"][name] = {**entry, "engines": engines}
     board["seconds"] = seconds

@@ -190,8 +190,8 @@ class Search:
             if outcome.failure and not self.replayed:
                 self.minimized.add(outcome.kind)
                 outcome = self.minimize(trace, outcome)
-            print(explain.summary(outcome), end="")
             self.results[-1].explanation = explain.summary(outcome)
+            print(self.results[-1].explanation, end="")
         print(
             f"  all operations and log lines: {folder / 'timeline.txt'}\n"
             f"  rerun: {self.again(trace.seed)}",
