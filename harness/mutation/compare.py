@@ -18,10 +18,12 @@ import argparse
 import itertools
 import json
 import math
+import pathlib
 import random
 import secrets
 import subprocess
 import sys
+import tempfile
 
 from harness.campaign.commands.options import names, seed
 from harness.campaign.engines.models import EXPLORE
@@ -157,12 +159,12 @@ def report(options: argparse.Namespace, results: Results) -> None:
 
 
 def programs_of(parser: argparse.ArgumentParser, options: argparse.Namespace,
-                mutants: dict[str, switches.Switch]) -> dict[str, Programs]:
+                mutants: dict[str, switches.Switch],
+                folder: pathlib.Path) -> dict[str, Programs]:
     """By engine. Raises Failed."""
     every = options.engines == ["all"]
     older = options.against and build.older(options.against, list(mutants))
-    current = build.current(mutants,
-                            [*LIBFUZZER, RAPIDCHECK] if every else options.engines)
+    current = build.current(mutants, [*LIBFUZZER] if every else options.engines, folder)
     known = [CAMPAIGN, *engines_of(current.raftproof.path), RAPIDCHECK, EXPLORE]
     engines = known if every else options.engines
     if wrong := set(engines) - set(known):
@@ -190,8 +192,8 @@ def main() -> None:
         "takes minutes) ...")
     violations: list[str] = []
     try:
-        with Workshop("compare"):
-            programs = programs_of(parser, options, mutants)
+        with Workshop("compare"), tempfile.TemporaryDirectory() as folder:
+            programs = programs_of(parser, options, mutants, pathlib.Path(folder))
             report(options, measure(options, groups, programs, violations))
     except Failed as error:
         sys.exit(f"ci/compare: {error}")

@@ -1,20 +1,17 @@
 """Mutation testing: checks that the test engines find injected bugs.
 
-Applies each mutant in corpus/bugs/ to a copy of the project, builds the copy
-and searches for a violation. Prints one row per mutant and engine, then the
+Builds the mutants in corpus/bugs/ into one program, each behind a switch, and
+searches for a violation. Prints one row per mutant and engine, then the
 mutation score. The default engine, `mixed`, is a plain `raftproof run`: it
 picks a strategy for each run, and runs the threaded node for one seed in 16.
 With --no-options, each mutant meets the default campaign: its engines and
 their shares. Mutants of the transport and the server, and those with the line
 `# engine: server`, always meet the engine `server` instead.
 
-20 mutants or more share one optimized build, in which a switch selects each.
-That does not apply to --all, --full and libFuzzer's engines.
-
     ci/hunt votes_for_any_log --engines all
     ci/hunt --all      all mutants, 3 seeds, each mutant's 2 best engines on the
                        stored scoreboard; the searches share 35 minutes but get
-                       at least 2 s each, and the builds take extra time
+                       at least 2 s each, and the build takes extra time
     ci/hunt --full     all mutants, 3 seeds, all engines
     ci/hunt --full --new --seeds 5 --actions 20M --store
                        add the mutants that the scoreboard lacks
@@ -55,21 +52,21 @@ import tempfile
 import time
 
 from harness.campaign.build import SERVER_SIMULATION
+from harness.campaign.engines import targets
 from harness.campaign.engines.table import Unknown
 from harness.mutation import (engines, mutant_tests, random_hunt,
-                              regression_traces, relink, scoreboard)
+                              regression_traces, scoreboard)
 from harness.mutation.engines import CAMPAIGN, LIBFUZZER, MIXED, SERVER
-from harness.mutation.hunt_tree import SERVERS, Built, Workshop, build, build_each
 from harness.mutation.hunting import Hunt, say
-from harness.mutation.mutant_programs import LABEL, label_for
+from harness.mutation.mutant_programs import LABEL
 from harness.mutation.planted_bugs import planted_bugs
-from harness.mutation.shared_build import MUTANTS_MIN, SharedBuild
-from harness.support import children, token_mutants, units
+from harness.mutation.shared_build import Built, SharedBuild
+from harness.support import children, locks, token_mutants, units
 from harness.support.building import Failed
 from harness.support.paths import ROOT
 
 BOARD = ROOT / "corpus/bugs/scoreboard.json"
-ALL_SECONDS = 35 * 60  # Counted from the end of the first build.
+ALL_SECONDS = 35 * 60  # Counted from the end of the builds.
 USUAL = (MIXED, "bytes")  # Where the scoreboard names fewer than two.
 SECONDS = 60
 SECONDS_WITH_ACTIONS = 3600  # A minute on a busy machine is not a minute.
@@ -127,7 +124,29 @@ def show_unscored(bugs):
               f"{kinds.count('unreachable')} out of the simulator's reach.")
 
 
-def hunt_all(hunt, listed, relinker=None):
+def build_all(hunt, chosen, simulator, folder):
+    """Returns each mutant's Built, and the unmodified one that it is compared
+    with. Raises Failed."""
+    builds = {}
+    for needs_servers in {bug.needs_servers for bug in hunt.bugs}:
+        shared = (SharedBuild(SERVER_SIMULATION, config_of(hunt.options), folder)
+                  if needs_servers else simulator)
+        bugs = [bug for bug in hunt.bugs if bug.needs_servers == needs_servers]
+        builds |= {name: (built, Built(shared.plain))
+                   for name, built in shared.with_mutants(bugs).items()}
+    if fuzzed := [bug for bug in hunt.bugs if LIBFUZZER.keys() & chosen[bug.name]]:
+        config = targets.config_of(engines.SCHEDULES + targets.FAST)
+        fuzzers = SharedBuild(targets.targets()[engines.SCHEDULES],
+                              config.removeprefix("--config="), folder)
+        for name, fuzzer in fuzzers.with_mutants(fuzzed).items():
+            built, _ = builds[name]
+            built.fuzzer = fuzzer.program
+            built.seconds += fuzzer.seconds
+            built.complaint = built.complaint or fuzzer.complaint
+    return builds
+
+
+def hunt_all(hunt, listed, simulator, folder):
     """Hunts; what is equivalent comes last, in a section of its own."""
     options = hunt.options
     stored = scoreboard.load(BOARD)
@@ -139,27 +158,21 @@ def hunt_all(hunt, listed, relinker=None):
             known = [engine for engine in best if engine in listed]
             rest = [engine for engine in USUAL if engine not in known]
             chosen[bug.name] = [*known, *rest][:len(USUAL)]
-    plain = {False: hunt.plain}  # By PlantedBug.needs_servers.
-    if of_servers := [bug.name for bug in hunt.bugs if bug.needs_servers]:
-        chosen |= dict.fromkeys(of_servers, [SERVER])
-        plain[True] = (Built(relinker.program(SERVER_SIMULATION)) if relinker
-                       else build(what=SERVERS))
-        if plain[True].complaint:
-            sys.exit(f"ci/hunt: unmodified program: {plain[True].complaint}")
+    chosen |= {bug.name: [SERVER] for bug in hunt.bugs if bug.needs_servers}
     named = "best 2 per mutant" if options.all else " ".join(options.engines)
     say(f"mutants: {len(hunt.bugs)}; engines: {named}")
+    builds = build_all(hunt, chosen, simulator, folder)
+    if options.all:
+        hunt.end = time.monotonic() + ALL_SECONDS
+    print(ROW.format("mutant", "engine", "found", "invariant", "runs",
+                     "actions", "seconds", "trace"))
     section = False
-    bugs = [(bug, bool(LIBFUZZER.keys() & set(chosen[bug.name])))
-            for bug in hunt.bugs]
-    builds = build_each(bugs, say) if relinker is None else (
-        (bug, relinker.build(label_for(bug), bug)) for bug in hunt.bugs)
-    for i, (bug, built) in enumerate(builds):
+    for i, bug in enumerate(hunt.bugs):
+        built, hunt.plain = builds[bug.name]
         if bug.equivalent and not section:
             section = True
             print("Equivalent or out of the simulator's reach, so not scored:")
-        say(f"[{i + 1}/{len(hunt.bugs)}] {bug.name} "
-            f"(built in {built.seconds:.1f} s)")
-        hunt.plain = plain[bug.needs_servers]
+        say(f"[{i + 1}/{len(hunt.bugs)}] {bug.name}")
         hunt.bug(bug, built, chosen[bug.name])
         if bug.equivalent:
             print(f"  {bug.category}: {bug.equivalent}", flush=True)
@@ -186,9 +199,7 @@ def chosen_bugs(names, only_new):
         if entry and entry["engines"]:
             row = scoreboard.best_row(entry)
             late = scoreboard.seconds_of(row, late)
-        # What patches a header takes minutes to build.
-        header = bug.touches(".h")
-        return bug.equivalent is not None, header, late, bug.name
+        return bug.equivalent is not None, late, bug.name
 
     names = names or list(bugs)
     if only_new:
@@ -215,8 +226,7 @@ def parse_options():
     parser.add_argument("--no-tests", action="store_true",
                         help="with --random: run only the engines")
     parser.add_argument("--relink", action="store_true",
-                        help="reuse the checkout's default build, not a faster "
-                             "one\nin a copy")
+                        help="use the default build, not the optimized one")
     parser.add_argument("--traces", action="store_true",
                         help="only replay the regression traces on their mutants")
     parser.add_argument("--tests", action="store_true",
@@ -266,8 +276,6 @@ def parse_options():
                      "--no-tests, --actions, --for and --json")
     if options.same_as and (options.name or options.seed is not None):
         parser.error("--same-as selects the mutants; omit the paths and --seed")
-    if options.relink and may_fuzz(options):
-        parser.error("--relink cannot build libFuzzer's engines")
     if options.seed is None:
         options.seed = int(time.time())
     if options.no_options and (options.full or options.all or
@@ -331,7 +339,7 @@ def hunt_at_random(options):
     except ValueError as error:
         refuse(error)
     subprocess.run([ROOT / "ci/setup"], check=True)
-    with Workshop():
+    with locks.exclusive("hunt"):
         try:
             return random_hunt.run(options, candidates)
         except Unknown as error:
@@ -340,24 +348,8 @@ def hunt_at_random(options):
             sys.exit(f"ci/hunt: {error}")
 
 
-def may_fuzz(options) -> bool:
-    return options.all or options.full or bool(
-        {"all", *LIBFUZZER} & set(options.engines.split(",")))
-
-
-def make_relinker(folder, bugs, options):
-    """None if each mutant is to be built in a copy of the project."""
-    labels = sorted({LABEL, *map(label_for, bugs)})
-    try:
-        if len(bugs) >= MUTANTS_MIN and not may_fuzz(options):
-            return SharedBuild(bugs, "" if options.relink else "opt",
-                               pathlib.Path(folder))
-        if not options.relink:
-            return None
-        return relink.Relinker(relink.build_and_plan(labels),
-                               pathlib.Path(folder))
-    except Failed as error:
-        sys.exit(f"ci/hunt: unmodified program: {error}")
+def config_of(options):
+    return "" if options.relink else "opt"
 
 
 def main():
@@ -380,22 +372,17 @@ def main():
             bug.header["engine"] = SERVER
     hunt = Hunt(options, bugs, show_row)
     subprocess.run([ROOT / "ci/setup", "--fuzz"], check=True)
-    with Workshop(), tempfile.TemporaryDirectory() as folder:
+    with locks.exclusive("hunt"), tempfile.TemporaryDirectory() as name:
         say("building the unmodified program (the first build takes minutes) "
             "...")
-        relinker = make_relinker(folder, bugs, options)
-        hunt.plain = (Built(relinker.program(LABEL)) if relinker
-                      else build())
-        if hunt.plain.complaint:
-            sys.exit(f"ci/hunt: unmodified program: {hunt.plain.complaint}")
-        listed = engines.engines_of(hunt.plain.program)
-        choose_engines(options, listed)
-        if options.all:
-            hunt.end = time.monotonic() + ALL_SECONDS
-        print(ROW.format("mutant", "engine", "found", "invariant", "runs",
-                         "actions", "seconds", "trace"))
         try:
-            hunt_all(hunt, listed, relinker)
+            folder = pathlib.Path(name)
+            simulator = SharedBuild(LABEL, config_of(options), folder)
+            listed = engines.engines_of(simulator.plain)
+            choose_engines(options, listed)
+            hunt_all(hunt, listed, simulator, folder)
+        except Failed as error:
+            sys.exit(f"ci/hunt: {error}")
         except KeyboardInterrupt:
             hunt.wrong.append("interrupted")
         sys.exit(finish(hunt))

@@ -11,11 +11,11 @@ import tempfile
 import types
 from unittest import mock
 
-from harness.mutation import engines, hunt, hunt_tree, hunting, scoreboard
+from harness.mutation import engines, hunt, hunting, scoreboard
 from harness.mutation.engines import Budget
-from harness.mutation.hunt_tree import Built
 from harness.mutation.planted_bugs import PlantedBug
-from harness.support import ran
+from harness.mutation.shared_build import Built
+from harness.support import locks, ran
 from harness.support.case_filter import cases_in
 from harness.support.paths import ROOT
 from harness.support.ran import call, ended
@@ -313,22 +313,27 @@ def test_a_budget_is_of_both_seconds_and_actions():
     assert Budget(60).without(scoreboard.Miss(1, 3, 700, 10)).left()
 
 
-def test_only_a_mutant_of_a_header_is_built_in_units():
-    def configs(file):
-        with tempfile.TemporaryDirectory() as folder:
-            patch = pathlib.Path(folder, "bad.patch")
-            patch.write_text(f"+++ b/{file}\n")
-            bug = PlantedBug("bad", patch, {})
-            with mock.patch.object(bug, "apply", return_value=None), \
-                    mock.patch.object(hunt_tree, "restore"), \
-                    mock.patch.object(hunt_tree, "build_one",
-                                      return_value=(patch, "")) as build_one:
-                hunt_tree.build(bug, fuzzes=True)
-        return [one.args[0][0] for one in build_one.call_args_list]
+def test_each_mutant_is_built_into_the_programs_of_its_engines():
+    class Shared:
+        def __init__(self, label, config, _):
+            self.plain = f"{label} {config}"
 
-    # The fuzzer's instrumentation is set per file, so it never has units.
-    assert configs("raft/a.h") == ["--config=hunt-units", "--config=fuzz-cluster-hunt"]
-    assert configs("raft/a.cc") == ["--config=hunt", "--config=fuzz-cluster-hunt"]
+        def with_mutants(self, bugs):
+            return {bug.name: Built(f"{self.plain} {bug.name}") for bug in bugs}
+
+    chosen = {"a": ["mixed"], "b": ["pct", "libfuzzer"], "c": ["server"]}
+    search = types.SimpleNamespace(
+        options=types.SimpleNamespace(relink=False),
+        bugs=[types.SimpleNamespace(name=name, needs_servers=name == "c")
+              for name in chosen])
+    with mock.patch.object(hunt, "SharedBuild", Shared):
+        builds = hunt.build_all(search, chosen, Shared("core", "opt", None), None)
+    server = "//harness:raftproof_server opt"
+    assert builds == {
+        "a": (Built("core opt a"), Built("core opt")),
+        "b": (Built("core opt b", "//harness/fuzz:schedule_fuzz fuzz-cluster-fast b"),
+              Built("core opt")),
+        "c": (Built(f"{server} c"), Built(server))}, builds
 
 
 def test_who_waits_for_another_hunt_says_so():
@@ -340,12 +345,10 @@ def test_who_waits_for_another_hunt_says_so():
         cache = pathlib.Path(folder)
         other = open(cache / "hunt.lock", "w")
         fcntl.flock(other, fcntl.LOCK_EX)
-        with mock.patch.multiple(hunt_tree, CACHE=cache, TREE=None,
-                                 PROGRAMS=cache / "programs"), \
-                contextlib.redirect_stderr(EndsTheOther()) as said:
-            workshop = hunt_tree.Workshop()
-            workshop.__enter__()
-            workshop.lock.close()
+        with mock.patch.object(locks, "CACHE", cache), \
+                contextlib.redirect_stderr(EndsTheOther()) as said, \
+                locks.exclusive("hunt"):
+            assert other.closed
         assert said.getvalue().startswith("waiting for another"), said
 
 

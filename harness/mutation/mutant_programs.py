@@ -91,6 +91,8 @@ class MutantPrograms:
         return kept
 
     def _add_switched(self, switched: dict[str, switches.Switch]) -> None:
+        if not switched:
+            return
         texts = switches.rewritten(switched, ROOT)
         try:
             # A switch changes no declaration, so the harness needs no new build.

@@ -101,11 +101,6 @@ class PlantedBug:
                 raise Failed(f"{self.patch.name} does not apply:\n{error}")
             return {file: (tree / file).read_text() for file in self.files()}
 
-    def touches(self, ending):
-        """Whether it patches a file whose name ends so."""
-        return any(line.startswith("+++ ") and line.endswith(ending)
-                   for line in self.patch.read_text().splitlines())
-
     def run_options(self):
         return shlex.split(self.header.get("run", ""))
 

@@ -200,42 +200,37 @@ class SmallProject(unittest.TestCase):
         subprocess.run(command.words, cwd=self.root, check=True)
         return command
 
-    def test_a_patch_reaches_the_callers_in_its_unit(self):
-        at = LIBRARY.index("==")
-        patch = self.root / "bug.patch"
-        patch.write_text(Mutant("lib/a.cc", at, at + 2, "!=").patch(LIBRARY))
-        built = self.relinker.build(LABEL,
-                                    PlantedBug("bug", patch, {}))
-        self.assertEqual(built.complaint, "")
-        # Other() returns 0 and the mutant accepts that, unless the original
-        # Simulated is still inlined in Other.
-        self.assertEqual(subprocess.call([built.program],
-                                         stdout=subprocess.DEVNULL), 0)
-        self.assertEqual((self.root / "lib/a.cc").read_text(), LIBRARY)
-
-    def test_a_patch_outside_the_program_leaves_it_unchanged(self):
-        patch = self.root / "bug.patch"
-        patch.write_text(Mutant("lib/other.cc", 0, 3, "long").patch(LIBRARY))
-        built = self.relinker.build(LABEL,
-                                    PlantedBug("bug", patch, {}))
-        self.assertEqual(built.program, self.relinker.program(LABEL))
-
-    def test_a_shared_build_runs_each_mutant_alone(self):
+    def built(self, *changes):
+        """Each change is a name, the old and the new text, and optionally a file."""
         def bug(name, old, new, file="lib/a.cc"):
             at, patch = LIBRARY.index(old), self.root / f"{name}.patch"
             patch.write_text(Mutant(file, at, at + len(old), new).patch(LIBRARY))
             return PlantedBug(name, patch, {})
 
-        bugs = [bug("fails", "n == 1", "false"), bug("passes", "n > 9", "n > 8"),
-                bug("broken", "n != 2", "m"), bug("elsewhere", "9", "8", "lib/other.cc")]
         with mock.patch.object(relink, "build_and_plan", return_value=self.relinker.plan):
-            shared = SharedBuild(bugs, "opt", self.root / "work")
-        fails, passes, broken, elsewhere = (
-            shared.build(LABEL, one) for one in bugs)
+            return SharedBuild(LABEL, "opt", self.root / "work").with_mutants(
+                [bug(*change) for change in changes])
+
+    def test_a_patch_reaches_the_callers_in_its_unit(self):
+        built = self.built(("switched", "==", "!="),
+                           ("relinked", "bool Simulated(int n) { return n ==",
+                            "int unused;\nbool Simulated(int n) { return n !="))
+        # Other() returns 0 and the mutant accepts that, unless the original
+        # Simulated is still inlined in Other.
+        for one in built.values():
+            self.assertEqual(one.complaint, "")
+            self.assertEqual(subprocess.call([one.program], stdout=subprocess.DEVNULL), 0)
+        self.assertEqual((self.root / "lib/a.cc").read_text(), LIBRARY)
+        self.assertEqual(len(list(self.root.glob("mutants*/opt/raftproof/*/*"))), 2)
+
+    def test_a_shared_build_runs_each_mutant_alone(self):
+        fails, passes, broken, elsewhere = self.built(
+            ("fails", "n == 1", "false"), ("passes", "n > 9", "n > 8"),
+            ("broken", "n != 2", "m"), ("elsewhere", "9", "8", "lib/other.cc")).values()
         self.assertEqual([subprocess.call([one.program, "run"], stdout=subprocess.DEVNULL)
                           for one in (fails, passes, elsewhere)], [1, 0, 0])
         self.assertEqual(broken.complaint, "broken.patch does not compile")
-        self.assertEqual(elsewhere.program, shared.program(LABEL))
+        self.assertEqual(elsewhere.program, self.relinker.program(LABEL))
         self.assertEqual(len(list(self.root.glob("mutants*/opt/raftproof/*/*"))), 1)
 
     def test_a_named_test_must_fail_on_its_own_mutant_with_its_text(self):

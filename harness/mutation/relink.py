@@ -1,10 +1,8 @@
 """Builds a mutant by compiling only its source files and linking again.
 
 Bazel builds the unmodified programs once, and reports its compile and link
-commands. Each mutant then repeats two of those commands outside Bazel, and
-leaves the checkout unchanged. A file of a unity build
-(docs/contributing/build-time.md) cannot be replaced alone, so the other files
-of its unit are compiled separately, once.
+commands. Each mutant then repeats some of those commands outside Bazel, and
+leaves the checkout unchanged.
 """
 
 import concurrent.futures
@@ -16,11 +14,9 @@ import pathlib
 import re
 import subprocess
 import tempfile
-import time
 from collections.abc import Sequence
 from typing import Any
 
-from harness.mutation.hunt_tree import Built
 from harness.mutation.planted_bugs import PlantedBug
 from harness.support import children
 from harness.support.building import Failed
@@ -148,35 +144,6 @@ class Relinker:
             command.value_of("-o"): [str(output)],
             command.value_of("-MF"): [str(output.with_suffix(".d"))]})
 
-    def compile(self, source: str, text: str, kind: str) -> pathlib.Path:
-        """Compiles `text` in place of `source`. Returns the object file."""
-        if source not in self.units:
-            raise Failed(f"{source} is not a source file of the program")
-        command, _ = self.units[source]
-        copy = self.folder / "sources" / source
-        output = (self.folder / kind / source).with_suffix(".o")
-        copy.parent.mkdir(parents=True, exist_ok=True)
-        copy.write_text(text)
-        self.compile_to(command, output, str(copy))
-        return output
-
-    def original(self, source: str) -> pathlib.Path:
-        """The object file of the unmodified source."""
-        output = (self.folder / "original" / source).with_suffix(".o")
-        if output.exists():
-            return output
-        return self.compile(source, (ROOT / source).read_text(), "original")
-
-    def link(self, label: str, objects: dict[str, pathlib.Path]) -> pathlib.Path:
-        """Links a program with `objects` in place of their source files."""
-        changes = {}
-        for source in objects:
-            unit, members = self.units[source]
-            changes[unit.value_of("-o")] = [
-                str(objects.get(member) or self.original(member))
-                for member in members]
-        return self.link_with(label, changes)
-
     def link_with(self, label: str, changes: dict[str, list[str]]) -> pathlib.Path:
         command = self.link_command(label)
         program = self.folder / "programs" / command.value_of("-o")
@@ -212,17 +179,3 @@ class Relinker:
 
         with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
             return dict(zip(units, pool.map(compile_unit, units)))
-
-    def build(self, label: str, bug: PlantedBug) -> Built:
-        """The program with a mutant. It is valid until the next build."""
-        began = time.monotonic()
-        if not self.is_affected_by(bug):
-            return Built(self.program(label))
-        try:
-            texts = bug.patched(ROOT)
-            program = self.rebuild(label, texts) if bug.touches(".h") else self.link(
-                label, {source: self.compile(source, text, "mutant")
-                        for source, text in texts.items()})
-        except Failed as error:
-            return Built(complaint=str(error))
-        return Built(program, seconds=time.monotonic() - began)

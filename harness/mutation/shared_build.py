@@ -1,50 +1,51 @@
-"""Gives a hunt of many mutants one build, with each mutant behind a switch."""
+"""Gives a search one build of a program, with each mutant behind a switch."""
 
+import dataclasses
 import pathlib
 import shlex
+import tempfile
 import time
 from collections.abc import Sequence
 
 from harness.mutation import relink, switches
-from harness.mutation.hunt_tree import Built
-from harness.mutation.mutant_programs import LABEL, MutantPrograms, label_for
+from harness.mutation.mutant_programs import MutantPrograms
 from harness.mutation.planted_bugs import PlantedBug
 
-MUTANTS_MIN = 20  # Fewer are built sooner one by one.
+
+@dataclasses.dataclass
+class Built:
+    """The programs of one mutant, or the reason why they do not build."""
+    program: pathlib.Path | None = None
+    fuzzer: pathlib.Path | None = None  # Only for libFuzzer's engines.
+    seconds: float = 0
+    complaint: str = ""
 
 
 class SharedBuild:
-    """Takes the place of a Relinker. Raises Failed if the checkout does not build.
+    """Builds the target `label`. Raises Failed if the checkout does not build.
 
     `config` is a Bazel configuration, or empty. `folder` gets a script per mutant.
     """
 
-    def __init__(self, bugs: Sequence[PlantedBug], config: str,
-                 folder: pathlib.Path) -> None:
-        self._folder = folder
-        self._plain: dict[str, pathlib.Path] = {}
-        linked = []
-        for label in sorted({LABEL, *map(label_for, bugs)}):
-            relinker = relink.Relinker(relink.build_and_plan([label], config), folder)
-            self._plain[label] = relinker.program(label)
-            linked += [bug for bug in bugs
-                       if label_for(bug) == label and relinker.is_affected_by(bug)]
+    def __init__(self, label: str, config: str, folder: pathlib.Path) -> None:
+        self._label, self._config = label, config
+        self._folder = pathlib.Path(tempfile.mkdtemp(dir=folder))
+        self.relinker = relink.Relinker(relink.build_and_plan([label], config), self._folder)
+        self.plain = self.relinker.program(label)
+
+    def with_mutants(self, bugs: Sequence[PlantedBug]) -> dict[str, Built]:
+        """By name. A mutant of another program's files gets the unmodified program."""
+        built = {bug.name: Built(self.plain) for bug in bugs}
+        if not (linked := list(filter(self.relinker.is_affected_by, bugs))):
+            return built
         began = time.monotonic()
-        self._mutants = MutantPrograms(linked, config=config)
-        self._seconds_each = (time.monotonic() - began) / len(bugs)
-
-    def program(self, label: str) -> pathlib.Path:
-        """The unmodified program."""
-        return self._plain[label]
-
-    def build(self, label: str, bug: PlantedBug) -> Built:
-        if bug.name in self._mutants.broken:
-            return Built(complaint=self._mutants.broken[bug.name])
-        if not (program := self._mutants.programs.get(bug.name)):
-            return Built(self.program(label))
-        settings = map("=".join, switches.environment(program.mutants).items())
-        script = self._folder / bug.name
-        script.write_text(f"#!/bin/sh\nexport {shlex.join(settings)}\n"
-                          f'exec {shlex.quote(str(program.path))} "$@"\n')
-        script.chmod(0o755)
-        return Built(script, seconds=self._seconds_each)
+        mutants = MutantPrograms(linked, self._label, self._config)
+        seconds = (time.monotonic() - began) / len(linked)
+        for name, program in mutants.programs.items():
+            settings = map("=".join, switches.environment(program.mutants).items())
+            script = self._folder / name
+            script.write_text(f"#!/bin/sh\nexport {shlex.join(settings)}\n"
+                              f'exec {shlex.quote(str(program.path))} "$@"\n')
+            script.chmod(0o755)
+            built[name] = Built(script, seconds=seconds)
+        return built | {name: Built(complaint=why) for name, why in mutants.broken.items()}

@@ -19,14 +19,14 @@ import tempfile
 from collections.abc import Sequence
 from typing import Any
 
-from harness.mutation import relink
+from harness.mutation.mutant_programs import LABEL
 from harness.mutation.planted_bugs import PlantedBug, planted_bugs
+from harness.mutation.shared_build import Built, SharedBuild
 from harness.support import children, units
 from harness.support.building import Failed
 from harness.support.paths import ROOT
 from harness.support.stored_traces import stripped
 
-PROGRAM = "//harness:raftproof"
 ADAPTER = "//harness/subject/adapters/raftproof:adapter"
 # A mutant is a safety mutant if its patch expects one of these.
 SAFETY = {
@@ -72,32 +72,31 @@ def control(harness: Harness, adapter: pathlib.Path, actions: int) -> bool:
     return not report["violations"] and report["actions"] >= actions
 
 
-def safety_mutants(relinker: relink.Relinker) -> list[PlantedBug]:
+def safety_mutants(adapter: SharedBuild) -> list[PlantedBug]:
     """Those that change only source files of the adapter."""
     return [bug for bug in planted_bugs(ROOT).values()
             if bug.header["invariant"] in SAFETY and not bug.equivalent
-            and all(relinker.is_linked(source, ADAPTER)
+            and all(adapter.relinker.is_linked(source, ADAPTER)
                     for source in bug.files())]
 
 
-def detect(harness: Harness, relinker: relink.Relinker, bug: PlantedBug,
+def detect(harness: Harness, adapter: SharedBuild, name: str, built: Built,
            actions: int) -> bool:
-    built = relinker.build(ADAPTER, bug)
-    if built.complaint:
-        raise Failed(f"{bug.name}: {built.complaint}")
-    out = relinker.folder / "out" / bug.name
+    if not built.program:
+        raise Failed(f"{name}: {built.complaint}")
+    out = adapter.relinker.folder / "out" / name
     report = harness.search(built.program, actions, out, "--jobs", "1",
                             "--ignore", "progress")
     if not report["violations"]:
-        print(f"{bug.name}: missed in {report['actions']} actions", flush=True)
+        print(f"{name}: missed in {report['actions']} actions", flush=True)
         return False
     found = report["violations"][0]
     trace = out / "actions.textproto"
     trace.write_text(stripped(pathlib.Path(found["trace"]).read_text()))
-    if harness.call(relinker.program(ADAPTER), "replay", trace)["violation"]:
+    if harness.call(adapter.plain, "replay", trace)["violation"]:
         raise Failed(f"{found['invariant']} is also violated without the mutant "
-                     f"{bug.name}, with seed {found['seed']}")
-    print(f"{bug.name}: {found['invariant']} after {found['actions']} actions",
+                     f"{name}, with seed {found['seed']}")
+    print(f"{name}: {found['invariant']} after {found['actions']} actions",
           flush=True)
     return True
 
@@ -117,12 +116,13 @@ def parse(arguments: Sequence[str] | None = None) -> argparse.Namespace:
     return parser.parse_args(arguments)
 
 
-def check(options: argparse.Namespace, relinker: relink.Relinker) -> list[bool]:
-    harness = Harness(relinker.program(PROGRAM), options.seed)
-    silent = control(harness, relinker.program(ADAPTER), options.actions)
-    bugs = safety_mutants(relinker)
-    found = sum(detect(harness, relinker, bug, options.mutant_actions)
-                for bug in bugs)
+def check(options: argparse.Namespace, folder: pathlib.Path) -> list[bool]:
+    harness = Harness(SharedBuild(LABEL, "", folder).plain, options.seed)
+    adapter = SharedBuild(ADAPTER, "", folder)
+    silent = control(harness, adapter.plain, options.actions)
+    bugs = adapter.with_mutants(safety_mutants(adapter))
+    found = sum(detect(harness, adapter, name, built, options.mutant_actions)
+                for name, built in bugs.items())
     print(f"mutants: {found} of {len(bugs)} detected, {options.at_least} required")
     return [silent, found >= options.at_least]
 
@@ -132,8 +132,7 @@ def main() -> None:
     subprocess.run([ROOT / "ci/setup", "--campaign"], check=True)
     try:
         with tempfile.TemporaryDirectory() as folder:
-            plan = relink.build_and_plan([PROGRAM, ADAPTER])
-            passed = check(options, relink.Relinker(plan, pathlib.Path(folder)))
+            passed = check(options, pathlib.Path(folder))
     except Failed as error:
         print(f"ci/subject_control: {error}", file=sys.stderr)
         sys.exit(2)

@@ -17,7 +17,7 @@ from harness.support.paths import ROOT
 
 INFO = "sh slow"
 DURATION = "30s"
-# Stops the Bazel server of the copy, and those of the copies that ci/hunt and
+# Stops the Bazel server of the copy, and those of the copies that ci/reference and
 # similar commands make.
 STOP_BAZEL = """. ci/env.sh
 for folder in . "$XDG_CACHE_HOME"/raftproof/*; do

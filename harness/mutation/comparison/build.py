@@ -1,16 +1,18 @@
-"""Builds the programs of a comparison in a copy of the project."""
+"""Builds the programs of a comparison."""
 
 import pathlib
 import shutil
 import subprocess
 from collections.abc import Sequence
 
-from harness.campaign.engines import table, targets
+from harness.campaign.engines import targets
 from harness.campaign.program import Program
 from harness.mutation import hunt_tree, switches
 from harness.mutation.comparison.search import FUZZERS, Programs
-from harness.mutation.engines import LIBFUZZER
+from harness.mutation.engines import LIBFUZZER, SCHEDULES
+from harness.mutation.mutant_programs import LABEL
 from harness.mutation.planted_bugs import planted_bugs
+from harness.mutation.sampling.programs import Build
 from harness.support.building import Failed
 from harness.support.paths import ROOT
 
@@ -27,29 +29,23 @@ def switches_in(root: pathlib.Path, names: Sequence[str]) -> dict[str, switches.
     return found
 
 
-def built(config: str, label: str, prefix: str = "compared") -> pathlib.Path:
-    folder, _, target = label.removeprefix("//").partition(":")
-    program, complaint = hunt_tree.build_one((config, folder, target),
-                                             f"{prefix}_{target}")
-    if complaint:
-        raise Failed(complaint)
-    return pathlib.Path(program)
+def current(mutants: dict[str, switches.Switch], engines: Sequence[str],
+            folder: pathlib.Path) -> Programs:
+    """Those of the checkout, which are kept in `folder`. Raises Failed."""
+    def switched(config: str, labels: Sequence[str]) -> dict[str, pathlib.Path]:
+        return Build(labels, config, folder).switched(switches.rewritten(mutants, ROOT), labels)
 
-
-def current(mutants: dict[str, switches.Switch], engines: Sequence[str]) -> Programs:
-    """Of the checkout. Needs an open hunt_tree.Workshop. Raises Failed."""
-    hunt_tree.restore()
-    switches.install(mutants, hunt_tree.TREE)
     binaries: dict[str, pathlib.Path] = {}
     if LIBFUZZER.keys() & engines:
-        rows = table.fuzz_rows()
-        binaries |= {name: built(targets.config_of(name + targets.FAST), rows[name].label)
-                     for name in FUZZERS}
-    return Programs(Program(built("--config=opt", "//harness:raftproof")), binaries)
+        labels = {name: targets.targets()[name] for name in FUZZERS}
+        config = targets.config_of(SCHEDULES + targets.FAST).removeprefix("--config=")
+        programs = switched(config, list(labels.values()))
+        binaries = {name: programs[label] for name, label in labels.items()}
+    return Programs(Program(switched("opt", [LABEL])[LABEL]), binaries)
 
 
 def older(commit: str, names: Sequence[str]) -> Programs:
-    """The same of a commit, with its own patches."""
+    """Those of a commit, with its own patches. Needs an open hunt_tree.Workshop."""
     archive = subprocess.run(("git", "archive", "--end-of-options", commit), cwd=ROOT,
                              capture_output=True, check=False)
     if archive.returncode:
@@ -60,5 +56,7 @@ def older(commit: str, names: Sequence[str]) -> Programs:
     subprocess.run(("tar", "-x", "--touch"), input=archive.stdout, cwd=hunt_tree.TREE,
                    check=True)
     switches.install(switches_in(hunt_tree.TREE, names), hunt_tree.TREE)
-    return Programs(Program(built("--config=opt", "//harness:raftproof", "older")), {},
-                    is_older=True)
+    program, complaint = hunt_tree.build_one(("--config=opt", "harness", "raftproof"), "older_raftproof")
+    if complaint:
+        raise Failed(complaint)
+    return Programs(Program(program), {}, is_older=True)
