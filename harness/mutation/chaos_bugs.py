@@ -85,6 +85,12 @@ def chaos_command(server: str, checker: str, out: pathlib.Path, seed: int,
             "--for", f"{limit:g}", "--seed", str(seed), "--until-fall", "--out", out]
 
 
+def require_run(bug: PlantedBug, code: int) -> None:
+    """Exits if the code of ci/chaos says that its trials could not run."""
+    if code not in (0, 1, 3):
+        refuse(f"the test of {bug.name} exited with code {code}")
+
+
 def run_trials(server, checker, bug, seed, limit):
     """Runs trials until one fails or the time is up. Returns the report."""
     out = OUT / bug.name
@@ -93,8 +99,7 @@ def run_trials(server, checker, bug, seed, limit):
         [*chaos_command(server, checker, out, seed, limit),
          *([f"--faults={chosen}"] if chosen else [])],
         stdout=subprocess.DEVNULL)
-    if done.returncode not in (0, 1, 3):
-        refuse(f"the test of {bug.name} exited with code {done.returncode}")
+    require_run(bug, done.returncode)
     return json.loads((out / "report.json").read_text())
 
 
@@ -127,6 +132,7 @@ def supervise(server: str, checker: str, bug: PlantedBug,
         stdout=subprocess.PIPE, text=True)
     if done.returncode not in (0, 1):
         print(done.stdout, flush=True)
+    require_run(bug, done.returncode)
     if done.returncode != 1:
         return None
     fall = json.loads((out / "report.json").read_text())["fell"][0]

@@ -4,6 +4,7 @@ import argparse
 import contextlib
 import io
 import pathlib
+import subprocess
 import unittest
 from unittest import mock
 
@@ -50,6 +51,23 @@ class ExpectedFailure(unittest.TestCase):
 
     def test_any_failure_counts_if_the_patch_names_none(self):
         self.assertEqual(hunt({}, [UNRELATED])[0]["fell"], UNRELATED)
+
+
+class Supervised(unittest.TestCase):
+    def search(self, code):
+        ended = subprocess.CompletedProcess([], code, "the output of the trials")
+        with (mock.patch.object(chaos_bugs.children, "run", return_value=ended),
+              contextlib.redirect_stdout(io.StringIO()), contextlib.redirect_stderr(io.StringIO())):
+            return chaos_bugs.supervise("server", "checker", PlantedBug("mutant", pathlib.Path(), {}),
+                                        argparse.Namespace(seed=0, seconds=1, server="kv_server"))
+
+    def test_a_pass_or_no_verdict_is_a_miss(self):
+        self.assertEqual([self.search(0), self.search(3)], [None, None])
+
+    def test_trials_that_could_not_run_are_no_miss(self):
+        with self.assertRaises(SystemExit) as raised:
+            self.search(2)
+        self.assertEqual(raised.exception.code, 2)
 
 
 if __name__ == "__main__":
