@@ -136,6 +136,7 @@ void SnapshotLimits::CheckSent(const raft::Message& message) {
   sent_as_leader_ |= is_snapshot || message.type == raft::MessageType::kApp;
   if (!is_snapshot) return;
   const auto chunk = raft::ChunkIn(message);
+  if (!chunk && message.snapshot == nullptr) return;  // A malformed chunk.
   const uint64_t bytes =
       chunk ? chunk->bytes.size() : message.snapshot->data.size();
   const uint64_t most =

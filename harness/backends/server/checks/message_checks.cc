@@ -143,7 +143,8 @@ void MessageChecks::OnSend(NodeId from, const raft::Message& message) {
   if (message.type != MessageType::kSnap) return;
   ++channel.open_snapshots;
   const std::optional<raft::SnapshotChunk> chunk = raft::ChunkIn(message);
-  if (chunk && chunk->offset != 0) return;
+  // A malformed chunk has no snapshot either.
+  if (chunk ? chunk->offset != 0 : message.snapshot == nullptr) return;
   ++snapshots_to_[message.to];
   run_.events.Reach(Milestone::kSnapshotSent);
   run_.Note(Timeline::Kind::kSnapshot, message.to,
