@@ -78,6 +78,11 @@ void FactObserver::NoteIdle() {
   }
 }
 
+bool FactObserver::KnowsAsVoter(raft::NodeId id) const {
+  return driver_ != nullptr &&
+         driver_->node().core().tracker().voters().Contains(id);
+}
+
 // The simulator does not know the limits of a workload's own log.
 bool FactObserver::ExcusesSnapshot(Facts::Time time) const {
   const Facts& facts = run_.facts;

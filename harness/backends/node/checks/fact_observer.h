@@ -41,6 +41,8 @@ class FactObserver {
   // The ticks that the core has had.
   uint64_t ticks() const { return ticks_; }
   const Refusals& refusals() const { return refusals_; }
+  // By the core's membership. It also works while the process goes down.
+  bool KnowsAsVoter(raft::NodeId id) const;
   // True if something since `time` may have made a snapshot fail.
   bool ExcusesSnapshot(Facts::Time time) const;
 

@@ -19,7 +19,6 @@ class Evidence : public FailedCall {
 
   bool Is(Kind kind) const { return call.kind == kind; }
   bool IsProposal() const { return Is(Kind::kCommand) || Is(Kind::kChange); }
-  const Member& member() const { return run.world->member(node); }
   raft::Config ConfigOf(raft::NodeId id) const {
     return CoreConfigOf(run.settings.setup.Of(id), id);
   }
@@ -88,7 +87,7 @@ bool WasNotMade(const Evidence& e) {
 bool IsInvalid(const Evidence& e) {
   if (e.Is(Kind::kSnapshot)) return e.observer.ExcusesSnapshot(e.call.began_at);
   if (e.Is(Kind::kTransfer)) {
-    return !e.member().configuration().voters.Contains(e.call.to) ||
+    return !e.observer.KnowsAsVoter(e.call.to) ||
            e.Here(Fact::kMembershipChanged) ||
            (e.call.to != e.node &&
             e.HasWaited(e.run.settings.setup.election_tick));
