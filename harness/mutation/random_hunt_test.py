@@ -22,6 +22,7 @@ from harness.mutation.sampling import sample, stages, unit_tests
 from harness.mutation.sampling.sifting import Failure, Sifted, sift
 from harness.mutation.shared_build import SharedBuild
 from harness.support import token_mutants
+from harness.support.building import Failed
 from harness.support.paths import ROOT
 from harness.support.token_mutants import Mutant
 from harness.support.toolchain import tool
@@ -287,6 +288,11 @@ class SmallProject(unittest.TestCase):
         self.assertIn("+int Limit(int n) { return n >= 9", patch.read_text())
         random_hunt.forget_survivors(["lib/a.cc"])
         self.assertFalse(patch.exists())
+
+    def test_a_unit_that_does_not_compile_is_an_error_and_skips_no_mutant(self):
+        (self.root / "lib/b.cc").write_text("broken")
+        with self.assertRaisesRegex(Failed, "b.cc"):
+            sample.Sample([self.at(1, ">")], 1, [self.relinker])
 
     def test_an_earlier_report_selects_the_same_mutants_in_a_changed_file(self):
         self.score(3, self.at(5, "<"), self.at(3, "!="), self.at(1, ">"))

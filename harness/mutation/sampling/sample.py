@@ -73,11 +73,13 @@ class Sample:
 
 
 def compiling(relinker: relink.Relinker, unit: dict[str, switches.Switch]) -> set[str]:
-    """The mutants of one translation unit that compile."""
+    """The mutants of one translation unit that compile. Raises Failed if the unit itself does not."""
+    def check(texts: dict[str, str]) -> None:
+        relinker.recompile(texts, options=("-fsyntax-only", "-ferror-limit=0"))
+
     def errors(names: Iterable[str]) -> str:
         try:
-            relinker.recompile(switches.rewritten({name: unit[name] for name in names}, ROOT),
-                               options=("-fsyntax-only", "-ferror-limit=0"))
+            check(switches.rewritten({name: unit[name] for name in names}, ROOT))
         except Failed as error:
             return str(error)
         return ""
@@ -85,8 +87,10 @@ def compiling(relinker: relink.Relinker, unit: dict[str, switches.Switch]) -> se
     left = list(unit)
     while left and (output := errors(left)):
         texts = switches.rewritten({name: unit[name] for name in left}, ROOT)
-        # A switch in a constexpr function causes its error elsewhere.
-        guilty = ([name for name in left if switches.has_error(name, unit[name], texts, output)]
-                  or narrowed(left, lambda names: bool(errors(names))))
+        guilty = [name for name in left if switches.has_error(name, unit[name], texts, output)]
+        if not guilty:
+            check({file: (ROOT / file).read_text() for file in texts})
+            # A switch in a constexpr function causes its error elsewhere.
+            guilty = narrowed(left, lambda names: bool(errors(names)))
         left = [name for name in left if name not in guilty]
     return set(left)
