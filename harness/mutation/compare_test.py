@@ -99,6 +99,15 @@ class CompareTest(unittest.TestCase):
         self.assertEqual(older.found, set())
         self.assertGreater(older.unattributed, 0)
 
+    def test_a_crash_of_a_fuzzer_is_repeated_with_that_fuzzer(self):
+        fuzzer, empty = self.folder / "node_fuzz", self.folder / "empty"
+        fuzzer.write_text(f"#!/bin/sh\ncase ${switches.VARIABLE} in *,b,*) kill -SEGV $$;; esac\n")
+        fuzzer.chmod(0o755)
+        empty.touch()
+        mutants = attribution.Mutants(SOUND, list("abc"), self.folder)
+        self.assertEqual((mutants.blame_input(fuzzer, empty), mutants.active), ("b", ["a", "c"]))
+        self.assertEqual((mutants.blame_input(fuzzer, empty), mutants.unattributed), (None, 1))
+
     def test_the_score_counts_the_work_of_misses(self):
         def trial(a, b, found):
             return Trial({"a": Work(a, 1), "b": Work(b, 1)}, set(found))

@@ -9,6 +9,7 @@ from harness.support.ran import call
 from harness.support.stored_traces import stripped
 
 SECONDS = 60
+HANG_SECONDS = 10  # For one input of a fuzzer.
 UNDECIDED = 3  # The exit code of a search that a limit has ended.
 MINIMIZE_FOR = "2s"
 
@@ -32,7 +33,7 @@ class Mutants:
     """The mutants that are still on in the programs that this process starts.
 
     A mutant counts as found, and is switched off, only if a failure occurs with
-    it alone and does not occur without it. Both `blame` methods return that
+    it alone and does not occur without it. The `blame` methods return that
     mutant or None, and raise FailsWithoutMutants. An older commit's own failures
     cannot be fixed any more, so they count as unattributed instead.
     """
@@ -45,7 +46,7 @@ class Mutants:
         os.environ.update(switches.environment(names))
 
     def blame_trace(self, path: pathlib.Path) -> str | None:
-        """`path` is a trace, or an input of a schedule fuzzer."""
+        """`path` is a trace, or an input that raftproof can replay."""
         def use(source: pathlib.Path) -> pathlib.Path:
             copy = self.folder / f"failure{source.suffix}"
             copy.write_bytes(stripped(source.read_text()).encode()
@@ -67,7 +68,7 @@ class Mutants:
             if short.exists():
                 trace = use(short)
                 suspects = narrowed(suspects, fails)
-        return self.conclude(suspects, fails, f"replay {trace}")
+        return self.conclude(suspects, fails, f"ci/raftproof replay {trace}")
 
     def blame_crash(self, arguments: list[str]) -> str | None:
         """`arguments` of raftproof repeat a search that crashed or hung."""
@@ -77,13 +78,25 @@ class Mutants:
             return ran.code not in (0, UNDECIDED)
 
         return self.conclude(narrowed(self.active, fails), fails,
-                             " ".join(arguments))
+                             " ".join(["ci/raftproof", *arguments]))
+
+    def blame_input(self, fuzzer: pathlib.Path, path: pathlib.Path) -> str | None:
+        """For a fuzzer's crash, which leaves no trace. raftproof would take an
+        input without a configuration, such as the empty one, for the core's."""
+        kept = self.folder / "failure"
+        kept.write_bytes(path.read_bytes())
+
+        def fails(names: list[str]) -> bool:
+            return bool(call(fuzzer, f"-artifact_prefix={self.folder}/", f"-timeout={HANG_SECONDS}", kept,
+                             seconds=SECONDS, environment=switches.environment(names)).code != 0)
+
+        return self.conclude(narrowed(self.active, fails), fails, f"{fuzzer.name} {kept}")
 
     def conclude(self, suspects: list[str], fails: Callable[[list[str]], bool],
                  command: str) -> str | None:
         if fails([]):
             if not self.is_older:
-                raise FailsWithoutMutants(f"ci/raftproof {command}")
+                raise FailsWithoutMutants(command)
             suspects = []
         found = suspects[0] if len(suspects) == 1 and fails(suspects) else None
         if found:

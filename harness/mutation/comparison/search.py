@@ -178,8 +178,9 @@ def fuzz_target(search: Search, target: str, folder: pathlib.Path) -> Tally:
         if failure is None:
             break
         (corpus / failure.name.rpartition("-")[2]).unlink(missing_ok=True)
-        trace = next(piece.folder.glob("*.textproto"), failure)
-        if found := mutants.blame_trace(trace):
+        trace = next(piece.folder.glob("*.textproto"), None)
+        if found := (mutants.blame_trace(trace) if trace else
+                     mutants.blame_input(search.programs.binaries[target], failure)):
             tally.found[found] = tally.work
     tally.unattributed = mutants.unattributed
     return tally
