@@ -175,7 +175,9 @@ RC_GTEST_PROP(SegmentReaderProperty, AnyChangedBitIsSeen,
   const Reading reading = Read(damaged);
   RC_ASSERT(whole.why.empty() && whole.ends.size() == 5U);
   // Exempt: etcd's checksum omits the record's type, and a state of term 1 is
-  // also a valid entry. Only a mark shows that change.
+  // also a valid entry, as an entry without data is a valid state. Only a mark
+  // shows that change.
+  RC_PRE(marks || !data.empty() || bit != (whole.ends[2] + 9) * 8);
   for (const uint64_t state : {whole.ends[1], whole.ends[3]}) {
     RC_PRE(marks || bit != (state + 9) * 8);
   }
