@@ -12,6 +12,7 @@ from typing import Any
 from harness.campaign import falls, goals
 from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.engines import choose, table
+from harness.campaign.engines.models import EXPLORE
 from harness.campaign.engines.strategies import SERVER
 from harness.campaign.program import REPLAY_SECONDS, Program
 from harness.campaign.store import Store
@@ -83,7 +84,9 @@ class EngineSearch:
             if engine.programs:
                 return bool(engine.fails_again(sample["command"]))
             if not exhibits:
-                return self.fails(*shlex.split(sample["command"])[1:], "--out", self.folder / "again")
+                # The model checker's command has no end, which would count as a hang.
+                limit = ["--for", f"{REPLAY_SECONDS / 2:g}s"] * (engine.name == EXPLORE)
+                return self.fails(*shlex.split(sample["command"])[1:], *limit, "--out", self.folder / "again")
             watchdog = ["--watchdog", HANG_SECONDS] * (engine.name != SERVER)
             return self.fails("replay", kept, *watchdog)
 
