@@ -27,6 +27,7 @@ requires_headers=
 source=
 uses_cli11=
 words=()
+writes_object=1
 for word in "$@"; do
   case ${words[*]: -1} in
     -iquote) first_folder=${first_folder:-$word} ;;
@@ -37,7 +38,8 @@ for word in "$@"; do
     *_test.cc | */test_generators.cc) headers=tests source=$word ;;
     *.cc) headers=sources source=$word ;;
     *.h.precompiled) project_headers+=("$word") ;;
-    -E) only_preprocesses=1 ;;
+    -E) only_preprocesses=1 writes_object= ;;
+    -fsyntax-only) writes_object= ;;
     -g | -fcoverage-mapping) records_paths=1 ;;
     -O*) optimization=$word ;;
     # Markers from .bazelrc. A precompiled header fits only the same macros.
@@ -122,6 +124,6 @@ make_templates_local() {
 }
 
 compile || exit
-if [[ $keeps_templates_local && $optimization == %{local_templates_at} ]]; then
+if [[ $writes_object && $keeps_templates_local && $optimization == %{local_templates_at} ]]; then
   make_templates_local
 fi

@@ -294,6 +294,18 @@ class SmallProject(unittest.TestCase):
         with self.assertRaisesRegex(Failed, "b.cc"):
             sample.Sample([self.at(1, ">")], 1, [self.relinker])
 
+    def test_the_compiler_wrapper_checks_the_syntax_of_cold_code(self):
+        text, wrapper = (ROOT / "ci/bazel/compiler.sh").read_text(), self.root / "compiler.sh"
+        for name, value in {"compiler": tool("clang++"), "favors_build_time": "1", "nm": "false",
+                            "objcopy": "false", "local_templates_at": "-O0"}.items():
+            text = text.replace(f"%{{{name}}}", value)
+        wrapper.write_text(text)
+        wrapper.chmod(0o755)
+        unit, _ = self.relinker.units["lib/a.cc"]
+        unit.words[:1] = [str(wrapper), "-DRAFTPROOF_COLD"]
+        drawn = sample.Sample([self.at(1, ">")], 1, [self.relinker])
+        self.assertEqual((len(drawn.mutants), drawn.skipped), (1, 0))
+
     def test_an_earlier_report_selects_the_same_mutants_in_a_changed_file(self):
         self.score(3, self.at(5, "<"), self.at(3, "!="), self.at(1, ">"))
         text = "// A new line.\n" + LIBRARY.replace("n != 2", "n != 3")
