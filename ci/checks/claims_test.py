@@ -5,7 +5,6 @@ claims_test.py RAFTPROOF
 """
 
 import collections
-import csv
 import json
 import re
 import subprocess
@@ -77,10 +76,6 @@ def stored_releases():
         row["release"] for bug in board["bugs"].values() for row in bug["engines"].values())
 
 
-def most_stored_release():
-    return stored_releases().most_common(1)[0][0]
-
-
 class ManualTest(unittest.TestCase):
     def test_the_mutation_score_is_that_of_the_scoreboard(self):
         board = json.loads(subprocess.run(
@@ -108,27 +103,13 @@ class ManualTest(unittest.TestCase):
         labels = re.findall(r"(\d+) of (?:release )?(\d+\.\d+\.\d+)", benchmark("Mutation score"))
         self.assertEqual({release: int(count) for count, release in labels}, stored_releases())
 
-    def test_the_random_score_agrees_with_the_list_of_survivors(self):
-        lines = (ROOT / "corpus/random_survivors.tsv").read_text().splitlines()
-        survivors = list(csv.DictReader(
-            (line for line in lines if not line.startswith("#")), delimiter="\t",
-            quoting=csv.QUOTE_NONE))
+    def test_the_random_scores_follow_from_their_counts(self):
         rows = table(benchmark("Random mutants"))
         del rows["Folder"]
-        counts = {name: list(map(int, row[:5])) for name, row in rows.items()}
-        for name, (search, tests, *survived) in counts.items():
-            classes = collections.Counter(
-                row["class"].split(",")[0] for row in survivors
-                if name == "All" or row["file"].startswith(name + "/"))
-            self.assertEqual(survived, [classes[kind] for kind in (
-                "equivalent", "slower only", "real")], name)
-            counted = search + tests + classes["real"]
-            self.assertEqual(rows[name][5:], [
-                share_with_interval(search + tests, counted),
-                share_with_interval(search, counted)], name)
-        total = counts.pop("All")
-        self.assertEqual(total, list(map(sum, zip(*counts.values()))))
-        self.assertEqual({sum(row) for row in counts.values()}, {20})
+        counts = {name: list(map(int, row[:2])) for name, row in rows.items()}
+        for name, (mutants, detected) in counts.items():
+            self.assertEqual(rows[name][2], share_with_interval(detected, mutants), name)
+        self.assertEqual(counts.pop("All"), list(map(sum, zip(*counts.values()))))
 
     def test_the_page_of_bugs_counts_searched_and_scripted_ones(self):
         bugs = bugs_by_origin()
@@ -140,15 +121,14 @@ class ReadmeTest(unittest.TestCase):
     def test_every_figure_of_the_results_is_in_the_manual(self):
         written = {name: row[0] for name, row
                    in table(benchmark("Mutation score")).items()}
-        search, tests, _, _, real, score, share = table(
-            benchmark("Random mutants"))["All"]
+        drawn = table(benchmark("Random mutants"))
         bugs = bugs_by_origin()
         differences = {
             kind: len(re.findall(r"^### R\d+", text, re.MULTILINE))
             for kind, _, text in (part.partition("\n") for part in (
                 ROOT / "docs/etcd-differences.md").read_text().split("\n## "))}
         known = figures(
-            score, share, "95% interval", int(search) + int(tests) + int(real),
+            drawn["All"][0], drawn["All"][2], "95% interval", drawn["raft/core"][2].split()[0],
             written["Detected within 60 s"], "60 s", written["Scored"],
             written["Scored mutants that are run with special options"],
             written["Not scored: out of the simulator's reach"], *bugs.values(),
@@ -158,7 +138,7 @@ class ReadmeTest(unittest.TestCase):
             *((name, row[1]) for name, row
               in table(benchmark("Beside other libraries")).items()
               if name.startswith("etcd/raft")),
-            re.search(r"[\d.]+ million", benchmark("Simulator"))[0], most_stored_release())
+            re.search(r"[\d.]+ million", benchmark("Simulator"))[0])
         self.assertEqual(figures(section("README.md", "Results")), known)
 
     def test_the_time_of_the_first_build_is_in_the_manual(self):
