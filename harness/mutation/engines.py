@@ -16,7 +16,7 @@ import tempfile
 
 from harness.campaign import seeds
 from harness.campaign.campaign import Campaign, Plan
-from harness.campaign.engines import choose, table
+from harness.campaign.engines import choose, table, targets
 from harness.campaign.engines.engine import Budget as SliceBudget
 from harness.campaign.engines.libfuzzer_log import SEARCHED
 from harness.campaign.engines.strategies import MIXED, NODE, SERVER, why_not_the_node
@@ -67,6 +67,11 @@ class Hunted:
     ran: Ran
     file: pathlib.Path = None  # That shows it, below OUT.
     death: str = None          # How the program died.
+
+
+def fuzzer_config() -> str:
+    """The Bazel configuration of the schedule fuzzers without sanitizers."""
+    return str(targets.config_of(SCHEDULES + targets.FAST).removeprefix("--config="))
 
 
 def engines_of(program):

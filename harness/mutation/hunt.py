@@ -135,9 +135,8 @@ def build_all(hunt, chosen, simulator, folder):
         builds |= {name: (built, Built(shared.plain))
                    for name, built in shared.with_mutants(bugs).items()}
     if fuzzed := [bug for bug in hunt.bugs if LIBFUZZER.keys() & chosen[bug.name]]:
-        config = targets.config_of(engines.SCHEDULES + targets.FAST)
         fuzzers = SharedBuild(targets.targets()[engines.SCHEDULES],
-                              config.removeprefix("--config="), folder)
+                              engines.fuzzer_config(), folder)
         for name, fuzzer in fuzzers.with_mutants(fuzzed).items():
             built, _ = builds[name]
             built.fuzzer = fuzzer.program

@@ -301,7 +301,7 @@ class SmallProject(unittest.TestCase):
             text = text.replace(f"%{{{name}}}", value)
         wrapper.write_text(text)
         wrapper.chmod(0o755)
-        unit, _ = self.relinker.units["lib/a.cc"]
+        unit = self.relinker.units["lib/a.cc"]
         unit.words[:1] = [str(wrapper), "-DRAFTPROOF_COLD"]
         drawn = sample.Sample([self.at(1, ">")], 1, [self.relinker])
         self.assertEqual((len(drawn.mutants), drawn.skipped), (1, 0))

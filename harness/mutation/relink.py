@@ -95,14 +95,12 @@ class Relinker:
     def __init__(self, plan: Plan, folder: pathlib.Path) -> None:
         self.plan = plan
         self.folder = folder
-        # By source file: the command that compiles it, and all that command's
-        # source files.
-        self.units: dict[str, tuple[Command, list[str]]] = {}
+        self.units: dict[str, Command] = {}  # By each source file that it compiles.
         for command in plan.compiles:
             source = command.value_of("-c")
             members = (INCLUDED.findall((plan.root / source).read_text())
                        if UNIT.search(source) else [source])
-            self.units.update(dict.fromkeys(members, (command, members)))
+            self.units.update(dict.fromkeys(members, command))
 
     def program(self, label: str) -> pathlib.Path:
         """The unmodified program. A test's may be shared with other tests."""
@@ -119,7 +117,7 @@ class Relinker:
         raise Failed(f"Bazel reported no link command for {label}")
 
     def is_linked(self, source: str, label: str) -> bool:
-        return (source in self.units and self.units[source][0].value_of("-o")
+        return (source in self.units and self.units[source].value_of("-o")
                 in self.link_command(label).words)
 
     def is_affected_by(self, bug: PlantedBug) -> bool:
@@ -167,7 +165,7 @@ class Relinker:
         for file, text in texts.items():
             (tree / file).parent.mkdir(parents=True, exist_ok=True)
             (tree / file).write_text(text)
-        units = {unit.value_of("-o"): unit for source, (unit, _) in self.units.items()
+        units = {unit.value_of("-o"): unit for source, unit in self.units.items()
                  if source in texts
                  or source.startswith(below) and files_read(source) & texts.keys()}
 

@@ -9,7 +9,7 @@ from harness.campaign.engines import targets
 from harness.campaign.program import Program
 from harness.mutation import hunt_tree, switches
 from harness.mutation.comparison.search import FUZZERS, Programs
-from harness.mutation.engines import LIBFUZZER, SCHEDULES
+from harness.mutation.engines import LIBFUZZER, fuzzer_config
 from harness.mutation.mutant_programs import LABEL
 from harness.mutation.planted_bugs import planted_bugs
 from harness.mutation.sampling.programs import Build
@@ -38,8 +38,7 @@ def current(mutants: dict[str, switches.Switch], engines: Sequence[str],
     binaries: dict[str, pathlib.Path] = {}
     if LIBFUZZER.keys() & engines:
         labels = {name: targets.targets()[name] for name in FUZZERS}
-        config = targets.config_of(SCHEDULES + targets.FAST).removeprefix("--config=")
-        programs = switched(config, list(labels.values()))
+        programs = switched(fuzzer_config(), list(labels.values()))
         binaries = {name: programs[label] for name, label in labels.items()}
     return Programs(Program(switched("opt", [LABEL])[LABEL]), binaries)
 

@@ -25,7 +25,7 @@ class Build:
     def has(self, label: str, source: str) -> bool:
         """Whether the linker gets this source file for that program."""
         unit = self.relinker.units.get(source)
-        return unit is not None and unit[0].value_of("-o") in self.linked[label]
+        return unit is not None and unit.value_of("-o") in self.linked[label]
 
     def switched(self, texts: dict[str, str], labels: Iterable[str]) -> dict[str, pathlib.Path]:
         """Links these programs with `texts` in place of their files."""

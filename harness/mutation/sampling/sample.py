@@ -66,7 +66,7 @@ class Sample:
         for name, switch in batch.items():
             path, = switch.includes
             relinker = next(one for one in self._relinkers if path in one.units)
-            units.setdefault((relinker, relinker.units[path][0].value_of("-o")), {})[name] = switch
+            units.setdefault((relinker, relinker.units[path].value_of("-o")), {})[name] = switch
         with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
             kept = set().union(*pool.map(lambda key: compiling(key[0], units[key]), units))
         return {name: switch for name, switch in batch.items() if name in kept}
