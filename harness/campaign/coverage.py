@@ -16,7 +16,7 @@ import subprocess
 from harness.support import library_sources, token_mutants, toolchain
 from harness.support.paths import ROOT
 
-OURS = re.compile(r"(?:^|/)(raft/(?!example/(?!kv/|kv_server/))\S+\.(?:cc|h))$")
+OURS = re.compile(r"(?:^|/)(raft/(?!example/(?!kv/|kv_server/))\S+(?<!\.pb)\.(?:cc|h))$")
 FOLDER = re.compile(r"raft(?:/cluster|/example)?(?:/\w+(?=/))?")
 COUNT, FILE, KIND = 4, 5, 7  # Places in a region; code has kind 0.
 GAP = 3  # The kind of the space between statements.

@@ -82,6 +82,8 @@ def test_mutation_sites_count_by_folder_with_the_server_and_without_test_support
     path = "raft/example/kv_server/service/service.cc"
     assert coverage.path_of(f"/b/{path}") == path
     assert not coverage.path_of("raft/cluster/http/peer/test_node.cc")
+    assert not coverage.path_of("bazel-out/k8-fastbuild/bin/raft/wire/raft.pb.cc")
+    assert not coverage.path_of("bazel-out/k8-fastbuild/bin/raft/wire/raft.pb.h")
     text = (coverage.ROOT / path).read_text()
     lines = [mutant.line(text) for mutant in coverage.token_mutants.mutants_of(path, text)]
     found = coverage.Coverage()
