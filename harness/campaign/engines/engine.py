@@ -115,7 +115,8 @@ class Outcome:
         Older releases lack some of its keys. A search that `is_bounded` may stop
         at any limit; the others only when the campaign interrupts them."""
         record = report.get("search", {})
-        self.idle = record.get("applied_actions") == 0 and not (self.calls and not self.runs)
+        # Calls alone count only if their violation came before the first run.
+        self.idle = record.get("applied_actions") == 0 and not (self.calls and self.falls and not self.runs)
         self.ineffective = record.get("ineffective", {})
         self.histories = record.get("histories", 0)
         self.undecided = record.get("undecided_histories", self.undecided)

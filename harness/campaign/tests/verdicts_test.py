@@ -188,6 +188,11 @@ class VerdictsTest(unittest.TestCase):
         self.assertIn("no engine applied an action",
                       self.campaign([3], *QUICK, "--isolate", "--ignore=no_panic"))
 
+    def test_a_campaign_that_ends_during_the_calls_alone_gives_no_pass(self):
+        self.build("slow")  # Its first calls sleep for longer than the campaign.
+        self.assertIn("no engine applied an action",
+                      self.campaign([3], "--engines=node", "--jobs=1", "--seed=1", "--for=0.3s"))
+
     def test_a_setting_that_only_some_engines_can_use_is_an_omission(self):
         left_out = goals.LeftOut([{"backends": {}, "engines": {}, "ineffective": {
             "node": {}, "node_fuzz": {"nodes=5": "why"}}}])
