@@ -27,7 +27,7 @@ from ci.refreshing import seeds
 from ci.slurm.fake import FakeSlurm
 from harness.compat import campaign_store
 from harness.compat.releases import FIXTURES
-from harness.support.namespaces import why_forbidden
+from harness.support.namespaces import why_not_supervised
 from harness.support.paths import ROOT
 from harness.support.toolchain import tool
 
@@ -221,7 +221,7 @@ class PackageTest(unittest.TestCase):
         self.assertEqual(self.report("out/chaos")["trials"], 1)
 
     def test_chaos_tests_a_described_server(self):
-        if reason := why_forbidden():
+        if reason := why_not_supervised(self.prefix / "bin/kv_server"):
             self.skipTest(reason)
         # The supervisor cannot mount its /proc if bwrap has covered parts of ours.
         done = self.expect(0, "--bind", "/proc", "/proc",

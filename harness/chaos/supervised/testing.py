@@ -6,7 +6,6 @@ Their arguments are KV_SERVER and RAFTPROOF.
 import json
 import os
 import pathlib
-import re
 import subprocess
 import sys
 import tempfile
@@ -14,7 +13,7 @@ import unittest
 from typing import Any
 
 from harness.chaos.supervised.description import SHIPPED
-from harness.support.namespaces import why_forbidden
+from harness.support.namespaces import why_not_supervised
 from harness.support.paths import ROOT
 
 KV_SERVER = (SHIPPED / "kv_server.py").read_text()
@@ -24,10 +23,8 @@ class ServerCase(unittest.TestCase):
     programs: tuple[pathlib.Path, ...] = ()
 
     def setUp(self) -> None:
-        if reason := why_forbidden():
+        if reason := why_not_supervised(self.programs[0]):
             self.skipTest(reason)
-        if re.search(rb"__[at]san_init", self.programs[0].read_bytes()):
-            self.skipTest("a sanitizer needs the real /proc")
         self.folder = pathlib.Path(
             self.enterContext(tempfile.TemporaryDirectory(dir=os.environ.get("TEST_TMPDIR")))
         )
