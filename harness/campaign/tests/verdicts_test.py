@@ -34,6 +34,8 @@ LATE = "^(?!no_panic|no_machine_failure)"
 QUICK = *SEARCH, "--no-minimize"
 # The counter's bugs end most runs. Only this search can pass beside a known one.
 FIRST = *QUICK, "--until-violation"
+# The first calls of the slow counter sleep for longer than this campaign.
+CUT_SHORT = "--engines=node", "--jobs=1", "--seed=1", "--for=0.3s"
 
 
 class VerdictsTest(unittest.TestCase):
@@ -189,9 +191,13 @@ class VerdictsTest(unittest.TestCase):
                       self.campaign([3], *QUICK, "--isolate", "--ignore=no_panic"))
 
     def test_a_campaign_that_ends_during_the_calls_alone_gives_no_pass(self):
-        self.build("slow")  # Its first calls sleep for longer than the campaign.
-        self.assertIn("no engine applied an action",
-                      self.campaign([3], "--engines=node", "--jobs=1", "--seed=1", "--for=0.3s"))
+        self.build("slow")
+        self.assertIn("no engine applied an action", self.campaign([3], *CUT_SHORT))
+
+    def test_a_known_violation_of_the_calls_alone_gives_no_pass(self):
+        self.build("slow,wrong")
+        self.campaign([1], *FIRST)
+        self.assertRegex(self.campaign([3], *CUT_SHORT), "no engine applied an action.*1 known violation")
 
     def test_a_setting_that_only_some_engines_can_use_is_an_omission(self):
         left_out = goals.LeftOut([{"backends": {}, "engines": {}, "ineffective": {
