@@ -35,30 +35,37 @@ class StoredCorpus:
         self.inputs_per_second: float = CLUSTER_INPUTS_PER_SECOND if limits_itself else 0
         self.stored_features: set[int] = set()  # As far as slices have shown them.
         self.offered: dict[pathlib.Path, int] = {}  # All inputs, by a slice's folder.
+        self.has_run = False  # Whether a slice has ended.
 
     def new_inputs(self, folder: pathlib.Path) -> pathlib.Path:
         return folder / f"new-{self.target}"
 
     def arguments(self, budget: Budget, folder: pathlib.Path,
                   seeds: pathlib.Path) -> list[str]:
-        """Prepares a slice's folder. The slice gets `seeds`, and a random sample."""
+        """Prepares a slice's folder. The slice gets a random sample, and `seeds`.
+        After the first slice, seeds that take too long are sampled too."""
         new, sample, features = self.new_inputs(folder), folder / "sample", folder / "features"
         for made in (new, sample, features):
             made.mkdir()
         stored = list({
             path.name: path for part in ("incubating", "corpus")
             for path in records.files_in(self.store.path / part / self.target)}.values())
-        self.offered[folder] = len(stored) + len(records.files_in(seeds))
+        seed_files = records.files_in(seeds)
+        self.offered[folder] = len(stored) + len(seed_files)
         seconds, draw = REPLAY_SHARE * budget.seconds, random.Random(budget.small_seed())
         if not self.inputs_per_second and len(stored) > SAMPLE_MIN:
             self.inputs_per_second = SAMPLE_MIN / self.seconds_of(draw.sample(stored, SAMPLE_MIN))
-        count = min(max(int(seconds * self.inputs_per_second), SAMPLE_MIN), len(stored))
-        for path in draw.sample(stored, count):
+        count = max(int(seconds * self.inputs_per_second), SAMPLE_MIN)
+        folders = [new, sample, seeds]
+        if self.has_run and not self.limits_itself and len(seed_files) > count:
+            stored = list({path.name: path for path in (*stored, *seed_files)}.values())
+            folders.remove(seeds)
+        for path in draw.sample(stored, min(count, len(stored))):
             (sample / path.name).symlink_to(path)
         # By default libFuzzer would always begin with the same, shortest inputs.
         limit = ["-prefer_small=0", f"--replay-ms={max(round(1000 * seconds), 1)}"]
         return [*(limit if self.limits_itself else ()), "-reload=0",
-                f"-features_dir={features}", str(new), str(sample), str(seeds)]
+                f"-features_dir={features}", *map(str, folders)]
 
     def keep_new(self, budget: Budget, folder: pathlib.Path, figures: Figures) -> int:
         """Stores a slice's inputs. Returns the number of new features.
@@ -66,6 +73,7 @@ class StoredCorpus:
         A slice that replayed only a part rediscovers features of the rest. An
         input is dropped if earlier slices have shown all that it added.
         """
+        self.has_run = True
         is_partial = figures.replays < self.offered.pop(folder)
         known = self.stored_features if is_partial else set()
         rediscovered = 0

@@ -13,6 +13,7 @@ from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.commands import prune_command
 from harness.campaign.engines import choose, fuzzers, targets
 from harness.campaign.engines.engine import Budget
+from harness.campaign.engines.libfuzzer_log import Figures
 from harness.campaign.engines.models import Explorer
 from harness.campaign.inputs import Inputs
 from harness.campaign.merge import merge
@@ -210,6 +211,22 @@ def test_slices_replay_different_samples_of_a_large_store(folder, store, program
         samples.append(set(os.listdir(
             fuzzer.command(Budget(2, [seed, seed + 1]), folder / str(seed))[-2])))
     assert samples[0] != samples[1] and list(map(len, samples)) == [150, 150]
+
+
+@with_store
+def test_only_the_first_slice_of_a_slow_target_replays_all_seeds(folder, store, program):
+    for runs, expected in (0, [100, 20]), (9000, [100, 100]):
+        fuzzer, replayed = fuzzers.Fuzzer("wire_fuzz", program.path, store, program), []
+        fuzzer.seeds = folder / "seeds"
+        for i in range(100):
+            records.write_whole(fuzzer.seeds / str(i), "x", synced=False)
+        for seed in (1, 2):
+            budget, work = Budget(2, [seed, seed + 1]), folder / f"{runs}-{seed}"
+            work.mkdir()
+            inputs = [word for word in fuzzer.command(budget, work) if os.path.isdir(word)]
+            replayed.append(sum(len(os.listdir(path)) for path in inputs))
+            fuzzer.keep_inputs(budget, work, Figures(replays=replayed[-1], runs=runs))
+        assert replayed == expected, replayed
 
 
 def test_stacks_name_our_functions_only():
