@@ -96,7 +96,7 @@ class RunTest(unittest.TestCase):
             checkout, scratch / "logs",
             {"BUILT": str(built), "PATH": ":".join(map(str, path)),
              "HOME": str(scratch), "PYTHONPATH": ""},
-            info="sh", duration="1s", isolated=True)
+            info="sh", durations={"--for": "1s"}, isolated=True)
 
     def errors(self, page):
         shutil.rmtree(self.session.checkout / "out", ignore_errors=True)

@@ -13,7 +13,6 @@ from ci.checks.manual import blocks
 from ci.checks.manual.commands import commands_of
 from ci.checks.manual.pages import Page
 
-DURATION = re.compile(r"(--for|--share)[ =]\S+")
 # Fixed ports are free here, and no process outlives the shell.
 ISOLATION = ("unshare", "--map-root-user", "--net", "--pid", "--fork",
              "--kill-child", "--mount-proc")
@@ -39,7 +38,7 @@ class Session:
     logs: pathlib.Path
     environment: dict[str, str]
     info: str  # The class of blocks to run.
-    duration: str  # Replaces the value of --for and --share.
+    durations: dict[str, str]  # Replace the values of these options.
     isolated: bool
 
     def log(self, block: int, command: int) -> pathlib.Path:
@@ -56,7 +55,9 @@ class Session:
                 continue
             for number, command in enumerate(commands_of(block)):
                 log = shlex.quote(str(self.log(index, number)))
-                text = DURATION.sub(rf"\1 {self.duration}", command.text)
+                text = command.text
+                for option, duration in self.durations.items():
+                    text = re.sub(rf"{option}[ =]\S+", f"{option} {duration}", text)
                 lines += [f"{{ {text}\n}} >{log} 2>&1",
                           f"echo $? >{log}.exit",
                           f"[[ $(<{log}.exit) == {command.exit_code} ]] || exit"]

@@ -16,7 +16,8 @@ from ci.checks.manual.session import Session, copy_checkout
 from harness.support.paths import ROOT
 
 INFO = "sh slow"
-DURATION = "30s"
+# --share is divided among all fuzz targets, and each must get past its seeds.
+DURATIONS = {"--for": "30s", "--share": "5m"}
 # Stops the Bazel server of the copy, and those of the copies that ci/reference and
 # similar commands make.
 STOP_BAZEL = """. ci/env.sh
@@ -32,7 +33,7 @@ def run(selected: list[pages.Page], scratch: pathlib.Path) -> int:
     home.mkdir()
     environment = {"HOME": str(home), "XDG_CACHE_HOME": str(home / ".cache"),
                    "PYTHONPATH": ""}
-    session = Session(checkout, scratch / "logs", environment, INFO, DURATION,
+    session = Session(checkout, scratch / "logs", environment, INFO, DURATIONS,
                       isolated=False)
     failed = 0
     try:
