@@ -4,15 +4,14 @@ The test that a patch names must fail on it. A canary must pass on its mutant.
 All mutants are compiled once, behind switches, and linked into each test program.
 """
 
-import concurrent.futures
 import dataclasses
-import os
 import pathlib
 import tempfile
 from collections.abc import Iterator, Sequence
 
 from harness.mutation import explore, relink, switches
 from harness.mutation.planted_bugs import PlantedBug
+from harness.mutation.threads import map_in_threads
 from harness.support.building import Failed
 from harness.support.paths import ROOT
 from harness.support.ran import Ran, call
@@ -114,7 +113,6 @@ def check(bugs: Sequence[PlantedBug]) -> int:
     with tempfile.TemporaryDirectory() as folder:
         programs = build(sorted({test.label for test in tests}),
                          [by_name[test.mutant] for test in tests], pathlib.Path(folder))
-        with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-            passed = sum(pool.map(lambda test: run(test, programs[test.label]), tests))
+        passed = sum(map_in_threads(lambda test: run(test, programs[test.label]), tests))
     print(f"{passed} passed, {len(tests) - passed} failed")
     return int(passed < len(tests))

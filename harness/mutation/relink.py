@@ -5,11 +5,9 @@ commands. Each mutant then repeats some of those commands outside Bazel, and
 leaves the checkout unchanged.
 """
 
-import concurrent.futures
 import dataclasses
 import functools
 import json
-import os
 import pathlib
 import re
 import subprocess
@@ -18,6 +16,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from harness.mutation.planted_bugs import PlantedBug
+from harness.mutation.threads import map_in_threads
 from harness.support import children
 from harness.support.building import Failed
 from harness.support.paths import ROOT
@@ -175,5 +174,4 @@ class Relinker:
                             str(tree / source) if source in texts else source)
             return [str(tree / output)]
 
-        with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-            return dict(zip(units, pool.map(compile_unit, units)))
+        return dict(zip(units, map_in_threads(compile_unit, units)))

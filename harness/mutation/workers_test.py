@@ -4,10 +4,13 @@ import multiprocessing
 import os
 import signal
 import subprocess
+import sys
 import unittest
 
+from harness.mutation.threads import map_in_threads
 from harness.mutation.workers import first_results
 from harness.support.building import Failed
+from harness.support.paths import ROOT
 
 
 def results(function, inputs, count, jobs=2):
@@ -60,6 +63,34 @@ class Workers(unittest.TestCase):
         child = started.get()
         running.close()
         self.assertRaises(ProcessLookupError, os.kill, child, 0)
+
+
+# As in the check of random mutants, the threads are nested and retry a failed program.
+RETRIES = """
+from harness.mutation.threads import map_in_threads
+from harness.support import children
+
+def retry(_):
+    for _ in range(3):
+        map_in_threads(children.run, [["sh", "-c", "echo $$; exec sleep 40"]])
+
+children.run_tool("tool", lambda: map_in_threads(retry, range(9)))
+"""
+
+
+class Threads(unittest.TestCase):
+    def test_the_results_are_in_order(self):
+        self.assertEqual(map_in_threads(abs, range(-99, 0)), list(range(99, 0, -1)))
+
+    def test_a_signal_ends_the_programs_and_starts_no_more(self):
+        with subprocess.Popen([sys.executable, "-c", RETRIES], cwd=ROOT, stdout=subprocess.PIPE) as tool:
+            self.addCleanup(tool.kill)
+            first = int(tool.stdout.readline())
+            tool.terminate()
+            others = tool.stdout.read().split()
+        self.assertEqual(tool.returncode, 130)
+        self.assertLess(len(others), len(os.sched_getaffinity(0)))
+        self.assertRaises(ProcessLookupError, os.kill, first, 0)
 
 
 if __name__ == "__main__":

@@ -1,15 +1,14 @@
 """Selects random mutants that can be switched and that compile."""
 
 import collections
-import concurrent.futures
 import functools
 import itertools
-import os
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
 from harness.mutation import relink, switches
 from harness.mutation.comparison.attribution import narrowed
+from harness.mutation.threads import map_in_threads
 from harness.support import token_mutants
 from harness.support.building import Failed
 from harness.support.paths import ROOT
@@ -67,8 +66,7 @@ class Sample:
             path, = switch.includes
             relinker = next(one for one in self._relinkers if path in one.units)
             units.setdefault((relinker, relinker.units[path].value_of("-o")), {})[name] = switch
-        with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-            kept = set().union(*pool.map(lambda key: compiling(key[0], units[key]), units))
+        kept = set().union(*map_in_threads(lambda key: compiling(key[0], units[key]), units))
         return {name: switch for name, switch in batch.items() if name in kept}
 
 
