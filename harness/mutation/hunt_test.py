@@ -111,7 +111,7 @@ class Fake:
         program = self.folder / name
         program.write_text(script)
         program.chmod(0o755)
-        return Built(program=program, seconds=1)
+        return Built(program=program, seconds=1, command=f"SWITCH={name} raftproof")
 
     def run(self, script, engine=engines.MIXED):
         """Hunts with one engine. Returns its row, and what was said."""
@@ -187,6 +187,8 @@ def test_a_program_that_dies_is_a_find_of_its_own_kind(fake):
     assert "killed by SIGABRT" in said and "no such entry" in said, said
     log = (fake.folder / "kept/bad/mixed-1.log").read_text()
     assert "SIGABRT" in log and "no such entry" in log, log
+    assert "with this mutant: SWITCH=bad raftproof" in log, log
+    assert "with this mutant: SWITCH=bad raftproof" in said, said
     assert not fake.hunt.wrong, fake.hunt.wrong
 
 

@@ -142,12 +142,12 @@ class Hunt:
                     short = minimize(built.program, hunted, engine == engines.SERVER)
                     if short:
                         shortest = (result.minimized, short.read_text())
-                self.keep_find(bug, engine, seed, hunted, short)
+                self.keep_find(built, bug, engine, seed, hunted, short)
             results.append(result)
         return scoreboard.row_of(results, budget.seconds,
                                  budget.actions), shortest
 
-    def keep_find(self, bug, engine, seed, hunted, short):
+    def keep_find(self, built, bug, engine, seed, hunted, short):
         """Stores what was found in out/hunt/: the trace, the minimized one and
         its story, and what the program said. Says where."""
         folder = self.kept / bug.name
@@ -163,6 +163,8 @@ class Hunt:
         find, ran = hunted.result, hunted.ran
         ran.command[0] = "raftproof"
         what = hunted.death or f"{find.invariant} violated, seed {find.seed}"
+        if built.command:
+            what += f"\nTo run raftproof with this mutant: {built.command} ..."
         (folder / f"{name}.log").write_text(
             f"{' '.join(ran.command)}\n{what}\n\n"
             f"{ran.output[-LOG_MAX:]}\n{ran.errors[-LOG_MAX:]}")

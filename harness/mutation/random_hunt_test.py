@@ -15,10 +15,12 @@ import tempfile
 import unittest
 from unittest import mock
 
+from harness.campaign.campaign import Plan
 from harness.mutation import mutant_tests, random_hunt, relink, switches
 from harness.mutation.mutant_programs import LABEL
 from harness.mutation.planted_bugs import PlantedBug
 from harness.mutation.sampling import sample, stages, unit_tests
+from harness.mutation.sampling.engine_search import EngineSearch
 from harness.mutation.sampling.sifting import Failure, Sifted, sift
 from harness.mutation.shared_build import SharedBuild
 from harness.support import token_mutants
@@ -110,6 +112,29 @@ class Sifting(unittest.TestCase):
     def test_a_failure_without_mutants_detects_none(self):
         sifted = self.sift(lambda _: True)
         self.assertEqual((sifted.detected, len(sifted.problems)), ({}, 1))
+
+
+# Its model checker crashes with the mutant m1. Exit code 9 stands for a search without an end.
+CRASHING_EXPLORER = """#!/bin/sh
+case "$RAFTPROOF_MUTANTS $*" in
+  *--help) echo "  --from-runs N" ;;
+  *--version | *explain*) echo '{"strategies": [{"name": "random"}]}' ;;
+  *,m1,*) kill -ABRT $$ ;;
+  *" --for "*) exit 3 ;;
+  *) exit 9 ;;
+esac
+"""
+
+
+class ModelChecker(unittest.TestCase):
+    def test_a_crash_is_repeated_with_a_time_limit(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.enterContext(mock.patch.dict(os.environ))
+        program = folder / "raftproof"
+        program.write_text(CRASHING_EXPLORER)
+        program.chmod(0o755)
+        failure, _ = EngineSearch(program, {}, folder).run(["m1", "m2"], ["explore"], Plan(60))
+        self.assertEqual([failure.repeats(names) for names in (["m1"], ["m2"], [])], [True, False, False])
 
 
 LIBRARY = """\
@@ -230,6 +255,8 @@ class SmallProject(unittest.TestCase):
             ("broken", "n != 2", "m"), ("elsewhere", "9", "8", "lib/other.cc")).values()
         self.assertEqual([subprocess.call([one.program, "run"], stdout=subprocess.DEVNULL)
                           for one in (fails, passes, elsewhere)], [1, 0, 0])
+        self.assertEqual([subprocess.call(f"{one.command} run", shell=True, stdout=subprocess.DEVNULL)
+                          for one in (fails, passes)], [1, 0])
         self.assertEqual(broken.complaint, "broken.patch does not compile")
         self.assertEqual(elsewhere.program, self.relinker.program(LABEL))
         self.assertEqual(len(list(self.root.glob("mutants*/opt/raftproof/*/*"))), 1)

@@ -19,6 +19,7 @@ class Built:
     fuzzer: pathlib.Path | None = None  # Only for libFuzzer's engines.
     seconds: float = 0
     complaint: str = ""
+    command: str = ""  # For a shell. Unlike `program`, it works after the search too.
 
 
 class SharedBuild:
@@ -42,10 +43,10 @@ class SharedBuild:
         mutants = MutantPrograms(linked, self._label, self._config)
         seconds = (time.monotonic() - began) / len(linked)
         for name, program in mutants.programs.items():
-            settings = map("=".join, switches.environment(program.mutants).items())
+            settings = shlex.join(map("=".join, switches.environment(program.mutants).items()))
+            path = shlex.quote(str(program.path))
             script = self._folder / name
-            script.write_text(f"#!/bin/sh\nexport {shlex.join(settings)}\n"
-                              f'exec {shlex.quote(str(program.path))} "$@"\n')
+            script.write_text(f'#!/bin/sh\nexport {settings}\nexec {path} "$@"\n')
             script.chmod(0o755)
-            built[name] = Built(script, seconds=seconds)
+            built[name] = Built(script, seconds=seconds, command=f"{settings} {path}")
         return built | {name: Built(complaint=why) for name, why in mutants.broken.items()}
