@@ -34,7 +34,8 @@ class AnyParser {
   bool has_request_line = false;
   bool is_http10 = false;
   unsigned error_status = 400;
-  int empty_lines = 0;  // Before the request line.
+  int empty_lines = 0;       // Before the request line.
+  size_t checked_bytes = 0;  // Of the incomplete head.
 };
 
 namespace {
@@ -177,22 +178,48 @@ void Parser::NoteTooLong(std::string_view unread) {
   parser_->error_status = line_ended ? 431 : 414;
 }
 
+// Rejects another protocol, such as TLS, without waiting for an empty line. It
+// checks again only when the size has doubled, so the total work is linear.
+Result<void> Parser::CheckIncompleteHead(std::string_view bytes) {
+  if (bytes.size() <= 2 * parser_->checked_bytes) return {};
+  parser_->checked_bytes = bytes.size();
+  error_code error;
+  MakeParser(of_, head_bytes_max_)->Put(bytes, error);
+  if (error && error != beast::http::error::need_more &&
+      error != beast::http::error::header_limit) {
+    return NoHttp(error.message());
+  }
+  return {};
+}
+
+// Beast gets only complete heads. Its versions differ in how they limit a head
+// that arrives in pieces, and in when they report that it is malformed.
 Result<void> Parser::PutSome(std::string_view bytes) {
-  const bool readable = SkipEmptyLines(bytes);
+  bool readable = SkipEmptyLines(bytes);
+  if (readable && !parser_->has_head()) {
+    const std::string_view allowed = bytes.substr(0, head_bytes_max_);
+    readable = allowed.contains("\r\n\r\n");
+    if (!readable) {
+      if (auto checked = CheckIncompleteHead(allowed); !checked) return checked;
+    }
+  }
   while (readable && !bytes.empty() && !parser_->done()) {
     error_code error;
     const size_t read = parser_->Put(bytes, error);
     RAFT_CHECK(read <= bytes.size(), "read {} bytes from an input of {}", read,
                bytes.size());
     bytes.remove_prefix(read);
-    if (error == beast::http::error::need_more) break;
+    if (error == beast::http::error::need_more) {
+      if (parser_->has_head()) break;
+      return NoHttp("first line too short");
+    }
     if (error == beast::http::error::header_limit) NoteTooLong(bytes);
     if (error) return NoHttp(error.message());
   }
   waiting_ = bytes;
   if (!parser_->done() && waiting_.size() > head_bytes_max_) {
     NoteTooLong(waiting_);
-    return NoHttp("line too long");
+    return NoHttp(parser_->has_head() ? "line too long" : "head too long");
   }
   return {};
 }

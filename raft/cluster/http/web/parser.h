@@ -60,6 +60,7 @@ class Parser {
 
  private:
   Result<void> PutSome(std::string_view bytes);
+  Result<void> CheckIncompleteHead(std::string_view bytes);
   bool SkipEmptyLines(std::string_view& bytes);
   void NoteTooLong(std::string_view unread);
   std::unique_ptr<AnyParser> parser_;  // Of the message.

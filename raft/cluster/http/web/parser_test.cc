@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 
@@ -78,6 +79,42 @@ TEST(Parser, TellsALongRequestLineFromALongHeadHoweverTheyAreCut) {
       EXPECT_EQ(parser.error_status(), status) << "in pieces of " << piece;
     }
   }
+}
+
+// Returns how many bytes the parser was given up to its first error, or 0.
+size_t BytesUntilError(Parser parser, std::string_view bytes, size_t piece) {
+  for (size_t at = 0; at < bytes.size(); at += piece) {
+    if (!parser.Put(bytes.substr(at, piece)))
+      return std::min(at + piece, bytes.size());
+  }
+  EXPECT_TRUE(parser.done());
+  return 0;
+}
+
+TEST(Parser, LimitsTheWholeHeadHoweverItIsCut) {
+  const std::string third(kHeadBytesMax / 3, 'x');
+  for (const auto& [make, line] :
+       {std::pair(&Requests, "GET /" + third + " HTTP/1.1"),
+        std::pair(&Responses, "HTTP/1.1 204 " + third)}) {
+    std::string head = line;
+    head.append("\r\nA: ").append(third).append("\r\nB: ");
+    head.resize(kHeadBytesMax - 4, 'x');
+    for (size_t piece = 1; piece <= kHeadBytesMax + 1; ++piece) {
+      ASSERT_EQ(BytesUntilError(make(), head + "\r\n\r\n", piece), 0U) << piece;
+      ASSERT_EQ(BytesUntilError(make(), head + "x\r\n\r\n", piece),
+                kHeadBytesMax + 1)
+          << piece;
+    }
+  }
+}
+
+// The server simulation's fingerprints depend on the time of the error.
+TEST(Parser, RejectsAMalformedHeadAtTheSameByteWithEveryBeast) {
+  EXPECT_EQ(BytesUntilError(Requests(), "\x16\x03\x01 of TLS", 1), 1U);
+  const std::string line = "GET / HTTP/1.1\r\n";
+  EXPECT_EQ(BytesUntilError(Requests(), line + std::string(99, '\1'), 1), 31U);
+  EXPECT_EQ(BytesUntilError(Requests(), line + "\1\r\n\r\nmore", 1), 21U);
+  EXPECT_EQ(BytesUntilError(Requests(), "GET /a \r\n\r\nmore", 1), 11U);
 }
 
 TEST(Parser, ReadsAnEmptyChunkedBodyHoweverItIsCut) {
