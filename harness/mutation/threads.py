@@ -11,6 +11,13 @@ Input = TypeVar("Input")
 Output = TypeVar("Output")
 
 
+def _result_of(future: concurrent.futures.Future[Output]) -> Output:
+    # A signal that the kernel delivers to another thread does not end this wait.
+    while concurrent.futures.wait([future], timeout=0.2).not_done:
+        pass
+    return future.result()
+
+
 def map_in_threads(function: Callable[[Input], Output], inputs: Iterable[Input]) -> list[Output]:
     """Returns the results in order. An interrupt ends the programs of children.run.
 
@@ -18,7 +25,10 @@ def map_in_threads(function: Callable[[Input], Output], inputs: Iterable[Input])
     """
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         try:
-            return list(pool.map(function, inputs))
+            futures = [pool.submit(function, value) for value in inputs]
+            return [_result_of(future) for future in futures]
         except KeyboardInterrupt:
             children.end_all()
             raise
+        finally:
+            pool.shutdown(cancel_futures=True)

@@ -77,6 +77,19 @@ def retry(_):
 children.run_tool("tool", lambda: map_in_threads(retry, range(9)))
 """
 
+SIGNAL_IN_A_THREAD = """
+import signal, time
+from harness.mutation.threads import map_in_threads
+from harness.support import children
+
+def run(_):
+    time.sleep(0.5)  # Until the main thread waits.
+    signal.raise_signal(signal.SIGTERM)
+    children.run(["sh", "-c", "for i in $(seq 300); do sleep 0.1; done; echo finished"])
+
+children.run_tool("tool", lambda: map_in_threads(run, [1]))
+"""
+
 
 class Threads(unittest.TestCase):
     def test_the_results_are_in_order(self):
@@ -91,6 +104,11 @@ class Threads(unittest.TestCase):
         self.assertEqual(tool.returncode, 130)
         self.assertLess(len(others), len(os.sched_getaffinity(0)))
         self.assertRaises(ProcessLookupError, os.kill, first, 0)
+
+    def test_a_signal_that_another_thread_receives_ends_them_too(self):
+        tool = subprocess.run([sys.executable, "-c", SIGNAL_IN_A_THREAD], cwd=ROOT,
+                              capture_output=True, text=True, check=False)
+        self.assertEqual((tool.returncode, tool.stdout), (130, ""))
 
 
 if __name__ == "__main__":
