@@ -15,4 +15,6 @@ fi
 if [[ :$PATH: != *":$root/out/conda/bin:"* &&
   :$PATH: != *":$(readlink "$root/out/conda" 2>/dev/null || echo none)/bin:"* ]]; then
   export PATH=$root/out/conda/bin:$PATH
+  # CMake would prefer the system's libraries to those of its own environment.
+  export CMAKE_PREFIX_PATH=${CMAKE_PREFIX_PATH:+$CMAKE_PREFIX_PATH:}$root/out/conda
 fi

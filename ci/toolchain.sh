@@ -98,6 +98,7 @@ use_conda() {
 $options
 common --repo_env='RAFTPROOF_TOOLS=$prefix/bin'
 build --action_env='PATH=$prefix/bin:/usr/local/bin:/usr/bin:/bin'
+test --test_env='CMAKE_PREFIX_PATH=$prefix'
 test --test_tag_filters=-debian$(has_browser || echo ,-browser)
 END
 }
