@@ -216,7 +216,7 @@ Mechanisms NeedsOf(Milestone goal) {
     case kStatusCompared:
     case kLeaderAwaited:
     case kBlockingCallApplied:
-      return kOtherCalls;
+      return kNode;
     case kCommandTooLong:
       return kCommandLimit;
     case kSnapshotDueBySize:
@@ -225,6 +225,8 @@ Mechanisms NeedsOf(Milestone goal) {
       return kNode | kFiles;
     case kResourcesCompared:
       return kSoak;
+    case kUnsafeChangeRefused:
+      return kChanges | kPeers | kChangeChecks;
   }
   return 0;
 }

@@ -84,7 +84,7 @@ inline constexpr Mechanisms kDigests = kOne << 50;
 inline constexpr Mechanisms kBackgroundReads = kOne << 51;
 // The threaded node only.
 inline constexpr Mechanisms kPreemption = kOne << 52;
-inline constexpr Mechanisms kOtherCalls = kOne << 53;
+inline constexpr Mechanisms kChangeChecks = kOne << 53;
 inline constexpr Mechanisms kCommandLimit = kOne << 54;
 // Whole servers only.
 inline constexpr Mechanisms kSoak = kOne << 55;

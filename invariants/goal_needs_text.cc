@@ -57,7 +57,7 @@ constexpr auto kMechanismTexts =
         {has::kStateOnDisk, "a state on disk"},
         {has::kVoteFilter, "the node's vote filter"},
         {has::kNode, "drive=node"},
-        {has::kReceipts, "a leader that is not older"},
+        {has::kReceipts, "old_changes=0"},
         {has::kDuplicates, "delivers_at_most_once=0"},
         {has::kEmptyProbes, "empty_repeated_probes"},
         {has::kSnapshotLimit, "snapshot_bytes_max=40"},
@@ -69,9 +69,9 @@ constexpr auto kMechanismTexts =
         {has::kDigests, "digests"},
         {has::kBackgroundReads, "reads of the log in the background"},
         {has::kPreemption, "preemption"},
-        {has::kOtherCalls, "other_calls"},
         {has::kCommandLimit, "a small command_bytes_max"},
         {has::kSoak, "servers in a soak test"},
+        {has::kChangeChecks, "a check of changes that is not waived"},
     });
 
 }  // namespace

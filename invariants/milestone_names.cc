@@ -344,6 +344,9 @@ constexpr auto kRows = std::to_array<Row>({
     {"resources compared",
      "A soak test compared each server's heap, connections, timers and files "
      "before and after a doubling of the load."},
+    {"unsafe change refused",
+     "A leader refused a membership change, because a promoted learner or a "
+     "quorum of the new voters had not responded or caught up."},
 });
 static_assert(kRows.size() == kMilestones);
 

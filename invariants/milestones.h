@@ -155,8 +155,9 @@ enum class Milestone : uint8_t {
   kHeadTooLong,
   kLingerEnded,
   kResourcesCompared,
+  kUnsafeChangeRefused,
 };
-inline constexpr size_t kMilestones = 139;
+inline constexpr size_t kMilestones = 140;
 
 std::string_view Name(Milestone milestone);
 // What was seen each time that it counts, in a sentence or two.

@@ -42,6 +42,12 @@ constexpr auto kNodeInvariants = std::to_array<Invariant>({
      "and only if, the other voters of the membership that it had durably "
      "applied are a quorum.",
      nullptr, 0, Topic::kDurability, Level::kBlackBox},
+    {"changes_keep_a_quorum",
+     "Unless its caller has waived that, a leader appends a membership change "
+     "only after each promoted learner and a quorum of the new voters have "
+     "responded since the request, and have acknowledged all that was "
+     "committed then. A single voter may add a second.",
+     nullptr, 0, Topic::kMembership, Level::kBlackBox},
     {"foreign_peers_are_refused",
      "A node accepts no message from a member of another cluster.", nullptr, 0,
      Topic::kMembership, Level::kBlackBox},

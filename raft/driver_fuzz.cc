@@ -57,7 +57,6 @@ class Machine : public Effects {
     storage_.SetHardState({.term = 1, .vote = kNone, .commit = 1});
     config_.id = 1;
     config_.election_tick = 4;
-    config_.heartbeat_tick = 1;
     config_.max_inflight_messages = 2;
     config_.async_storage_writes = source.Flag();
     config_.check_quorum = source.Flag();
@@ -66,7 +65,7 @@ class Machine : public Effects {
     if (config_.check_quorum && source.Flag()) {
       config_.read_only_option = ReadOnlyOption::kLeaseBased;
     }
-    if (source.Flag()) config_.max_size_per_message = 1 << 20;
+    if (!source.Flag()) config_.max_size_per_message = 0;
     if (source.Flag()) config_.max_uncommitted_entries_size = 8;
     Start();
   }
@@ -143,6 +142,7 @@ class Machine : public Effects {
   const Raft& core() const { return driver_->node().core(); }
 
   void Start() {
+    config_.applied = storage_.snapshot_index();
     auto node = RawNode::Create(config_, storage_);
     Require(node.has_value(), "the node does not start");
     driver_.emplace(std::move(*node));

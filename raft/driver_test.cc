@@ -95,8 +95,8 @@ class Machine {
     storage.SetHardState({.term = 1, .vote = kNone, .commit = 1});
     Config config;
     config.id = 1;
-    config.election_tick = 10;
-    config.heartbeat_tick = 1;
+    config.pre_vote = false;
+    config.batch_appends = false;
     config.max_inflight_messages = 8;
     config.max_size_per_message = kUnlimited;
     config.async_storage_writes = async;

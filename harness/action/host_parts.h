@@ -64,10 +64,8 @@ class WorkloadHost : public Host {
   // continued.
   virtual raft::StateMachine* MachineOf(raft::NodeId id) const = 0;
   // The node's election timeout in ticks if it has accepted a read that has not
-  // ended, and the run judges such reads. Otherwise 0. REQUIRES: the same.
+  // ended. Otherwise 0. REQUIRES: the same.
   virtual uint64_t TimeoutIfReading(raft::NodeId id) const = 0;
-  // False in a trace of a release before 0.8.0.
-  virtual bool DemandsSuccess() const = 0;
   // REQUIRES for both: the same.
   virtual CallCounts CountCalls(raft::NodeId id) const = 0;
   // True if the member has a directory id that the committed log lacks.

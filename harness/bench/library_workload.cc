@@ -48,10 +48,10 @@ class Cluster {
       RAFT_CHECK(node.storage.ApplySnapshot(snapshot).has_value(), "empty");
       raft::Config config;
       config.id = id;
-      config.election_tick = 10;
-      config.heartbeat_tick = 1;
-      config.max_size_per_message = 1 << 20;
-      config.max_inflight_messages = 256;
+      // As in the program that measures etcd/raft.
+      config.max_uncommitted_entries_size = 0;
+      config.check_quorum = false;
+      config.pre_vote = false;
       config.applied = 1;
       config.batch_appends = workload.round == Round::kBatched;
       config.merge_acknowledgements = workload.round == Round::kMerged;

@@ -91,8 +91,8 @@ bool LogRun::Recover() {
   }
   if (!store.keeps_identity() && !store.is_volatile()) {
     notices_.insert(
-        "keeps_identity() is false, so peers cannot tell when this member was "
-        "wiped, it makes no lease promise, and it cannot have a state on disk");
+        "keeps_identity() is false, so a node starts on this store only with "
+        "IdentityMode::kOff, without leases and without a state on disk");
   }
   std::optional<LogContents> found;
   try {

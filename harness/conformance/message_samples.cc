@@ -28,7 +28,8 @@ std::vector<raft::Message> NodeSamples(raft::NodeId from, raft::NodeId to) {
   proposal.entries.push_back({.data = TestData(2, 4)});
   const raft::ProposalStamp stamp = {Wide(2), Wide(3), Wide(4), Wide(5)};
   AddStamp(stamp, proposal);
-  AddOlderStamp({stamp.mark(), Wide(6)}, proposal);
+  raft::AddRefusalMark(stamp.mark(), proposal);
+  raft::AddWaivers({true, true}, proposal);
   raft::Message heartbeat = CoreSample(kHeartbeat, from, to);
   SetFields(raft::HeartbeatFields{true, Wide(2)}, heartbeat);
   raft::Message response = CoreSample(kHeartbeatResp, from, to);
@@ -44,8 +45,7 @@ std::vector<raft::Message> NodeSamples(raft::NodeId from, raft::NodeId to) {
   return {proposal,
           raft::ReceiptsMessage(
               {Wide(2), {{Wide(3), Wide(4)}, {Wide(5), Wide(6)}}}, from, to),
-          raft::RefusalMessage(
-              {Wide(2), 3, raft::Payload("why"), Wide(3), {Wide(4)}}, from, to),
+          raft::RefusalMessage({Wide(2), 3, raft::Payload("why")}, from, to),
           heartbeat,
           response,
           raft::MessageOfDigest({Wide(2), Wide(3), Wide(4), true}, from, to),

@@ -12,12 +12,12 @@ raft::RawNode Started(raft::NodeId id, TrialDisk& disk) {
   const raft::HardState state =
       raft::RepairedHardState(disk.storage().hard_state(), disk.storage());
   RAFT_CHECK(disk.storage().Write(nullptr, {}, &state), "no state is written");
-  raft::Config config;
-  config.id = id;
-  config.election_tick = 10;
-  config.heartbeat_tick = 1;
-  config.max_size_per_message = raft::kUnlimited;
-  config.max_inflight_messages = 256;
+  const raft::Config config = {
+      .id = id,
+      .applied = disk.storage().Snapshot().value()->index,
+      .max_size_per_message = raft::kUnlimited,
+      .check_quorum = false,
+      .pre_vote = false};
   raft::Result<raft::RawNode> node =
       raft::RawNode::Create(config, disk.storage());
   RAFT_CHECK(node, "no node: {}", node.error().Text());

@@ -62,11 +62,6 @@ SimulationResult Simulate(const Workload& workload,
   return result;
 }
 
-SimulationResult ReplayTrace(const Workload& workload,
-                             const std::string& path) {
-  return ReplayTrace(workload, path, {});
-}
-
 SimulationResult ReplayTrace(const Workload& workload, const std::string& path,
                              const ReplayOptions& options) {
   SimulationResult result;

@@ -25,10 +25,8 @@ namespace harness {
 // Repeats a stored trace, with the commands and queries that it holds. Prints
 // a violation or the stale actions to stderr.
 [[nodiscard]] SimulationResult ReplayTrace(const Workload& workload,
-                                           const std::string& path);
-[[nodiscard]] SimulationResult ReplayTrace(const Workload& workload,
                                            const std::string& path,
-                                           const ReplayOptions& options);
+                                           const ReplayOptions& options = {});
 
 // The main function of a program with the commands run, explore, replay,
 // minimize, view and explain of `raftproof`, for this workload.

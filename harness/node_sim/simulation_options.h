@@ -44,9 +44,9 @@ struct SimulationOptions {
 };
 
 struct ReplayOptions {
-  // Makes a stale trace an error. See SimulationResult::stale_actions and
+  // A stale trace is an error, because it may pass even with its bug. See SimulationResult::stale_actions and
   // `stale_results`.
-  bool fail_if_stale = false;
+  bool fail_if_stale = true;
 };
 
 struct SimulationResult {

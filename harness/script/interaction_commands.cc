@@ -93,11 +93,17 @@ constexpr auto kSizes = std::to_array<SizeRow>({
 });
 
 raft::Result<raft::Config> ConfigOf(const Directive& directive) {
-  raft::Config config;
-  config.election_tick = 3;
-  config.heartbeat_tick = 1;
-  config.max_size_per_message = raft::kUnlimited;
-  config.max_inflight_messages = (uint64_t{1} << 31) - 1;
+  // The defaults of etcd/raft's scripts.
+  raft::Config config = {.election_tick = 3,
+                         .max_size_per_message = raft::kUnlimited,
+                         .max_uncommitted_entries_size = 0,
+                         .max_inflight_messages = (uint64_t{1} << 31) - 1,
+                         .check_quorum = false,
+                         .pre_vote = false,
+                         .lease_margin = 0,
+                         .batch_appends = false,
+                         .step_down_on_removal = false,
+                         .empty_repeated_probes = false};
   for (const FlagRow& row : kFlags) {
     if (const auto* value = Value(directive, row.key)) {
       config.*row.member = ToFlag(*value);

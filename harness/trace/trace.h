@@ -69,11 +69,15 @@ raft::Result<Trace> ParseTrace(std::string_view text);
 // The line of that text with these digests, or nothing.
 std::string ResultsLine(const std::vector<uint32_t>& results);
 
+inline bool IsOfNode(const Trace& trace) {
+  return trace.setup.drive == static_cast<uint64_t>(Drive::kNode);
+}
+
 // The text of a trace with the same cluster and no actions. It omits the
 // settings that have their defaults. REQUIRES: as for BackendOf.
 std::string ClusterText(const Trace& trace);
-// The cluster without the options that have their first value. REQUIRES: the
-// same.
+// The cluster without the options that have the default of the code under test,
+// or else their first value. REQUIRES: the same.
 Cluster ClusterWithoutDefaults(const Trace& trace);
 
 // The same of a file. Errors name it.

@@ -108,23 +108,40 @@ std::string SubjectLines(const SubjectSettings& settings,
          StringLines("  known", settings.known) + "}\n";
 }
 
-}  // namespace
-
-Cluster ClusterWithoutDefaults(const Trace& trace) {
+// The cluster without the options that have the value which `usual` returns.
+Cluster WithoutOptions(const Trace& trace,
+                       const std::string& (*usual)(const Option&)) {
   Cluster cluster = ClusterOf(trace);
   const std::shared_ptr<Backend> backend = BackendOf(trace);
   for (const Option& option : backend->info().options) {
-    std::erase(cluster.settings.options,
-               std::pair(option.name, option.values.front().text));
+    std::erase(cluster.settings.options, std::pair(option.name, usual(option)));
   }
   return cluster;
 }
 
+const std::string& FirstValue(const Option& option) {
+  return option.values.front().text;
+}
+
+const std::string& DefaultValue(const Option& option) {
+  return option.standard.empty() ? FirstValue(option) : option.standard;
+}
+
+}  // namespace
+
+Cluster ClusterWithoutDefaults(const Trace& trace) {
+  return WithoutOptions(trace, DefaultValue);
+}
+
+// Without its version, a trace of the node would be taken for an older one.
 std::string ClusterText(const Trace& trace) {
   return NumberLine("format", kTraceFormat) +
+         NumberLine("fingerprint_version",
+                    IsOfNode(trace) ? kFingerprintVersion : 0) +
          SetupLines(trace, /*with_defaults=*/false) +
-         (trace.subject ? SubjectLines(ClusterWithoutDefaults(trace).settings)
-                        : StringLines("ignore", trace.ignore));
+         (trace.subject
+              ? SubjectLines(WithoutOptions(trace, FirstValue).settings)
+              : StringLines("ignore", trace.ignore));
 }
 
 std::string ResultsLine(const std::vector<uint32_t>& results) {

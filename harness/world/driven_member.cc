@@ -36,6 +36,7 @@ raft::Config CoreConfigOf(const Setup& setup, raft::NodeId id) {
   config.batch_appends = flag(setup.batch_appends);
   config.merge_acknowledgements = flag(setup.merge_acknowledgements);
   config.step_down_on_removal = flag(setup.step_down_on_removal);
+  config.empty_repeated_probes = false;
   config.jitter_seed = setup.jitter_seed;
   config.jitter = setup.jitter != 0 ? raft::HashJitter : raft::NoJitter;
   return config;

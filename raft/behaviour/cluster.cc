@@ -48,14 +48,18 @@ char Initial(Role role) {
 }  // namespace
 
 Config ConfigOf(NodeId id) {
-  Config config;
-  config.id = id;
-  config.election_tick = kElectionTick;
-  config.heartbeat_tick = 1;
-  config.max_size_per_message = kUnlimited;
-  config.max_inflight_messages = 256;
-  config.jitter = NoJitter;
-  return config;
+  // Each test turns on the options that it is about.
+  return {.id = id,
+          .election_tick = kElectionTick,
+          .max_size_per_message = kUnlimited,
+          .max_uncommitted_entries_size = 0,
+          .check_quorum = false,
+          .pre_vote = false,
+          .lease_margin = 0,
+          .batch_appends = false,
+          .step_down_on_removal = false,
+          .jitter = NoJitter,
+          .empty_repeated_probes = false};
 }
 
 ConfState Members(IdList voters, IdList learners, IdList voters_outgoing,
@@ -280,7 +284,7 @@ void Cluster::TimeOut(NodeId id) {
 void Cluster::Restart(NodeId id) {
   std::unique_ptr<Node>& node = nodes_.at(id);
   Config config = node->core().config();
-  config.applied = 0;
+  config.applied = node->storage.snapshot_index();
   node = std::make_unique<Node>(config, node->storage);
   Settle();
 }

@@ -122,7 +122,12 @@ class StateMachine {
   virtual std::optional<Index> DurableIndex() { return std::nullopt; }
   // Makes the state and its index survive a power cut. The node calls it before
   // it compacts the log, if there is a DurableIndex. An error stops the node.
-  virtual Result<void> FlushState() { return {}; }
+  // A state that syncs in each Apply returns {}.
+  virtual Result<void> FlushState() {
+    return Fail(ErrorCode::kBadConfig,
+                "a state machine with a DurableIndex must implement "
+                "FlushState, or the log cannot be compacted safely");
+  }
 
   // Optional: members compare their digests, and report a difference. Called
   // after every entry and snapshot, so keep a running value, such as the sum of

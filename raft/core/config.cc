@@ -6,9 +6,6 @@
 namespace raft {
 namespace {
 
-constexpr uint64_t kMegabyte = 1 << 20;
-constexpr uint64_t kGigabyte = 1 << 30;
-
 // What is wrong with a config, in the order in which the reference looks.
 class Complaints {
  public:
@@ -24,23 +21,6 @@ class Complaints {
 };
 
 }  // namespace
-
-Config Config::Recommended(NodeId id) {
-  Config config;
-  config.id = id;
-  config.election_tick = 10;
-  config.heartbeat_tick = 1;
-  config.max_size_per_message = kMegabyte;
-  config.max_uncommitted_entries_size = kGigabyte;
-  config.max_inflight_messages = 256;
-  config.check_quorum = true;
-  config.pre_vote = true;
-  config.batch_appends = true;
-  config.step_down_on_removal = true;
-  config.lease_margin = kLeaseMarginMin;
-  config.empty_repeated_probes = true;
-  return config;
-}
 
 Result<Config> Validated(Config config) {
   Complaints complaints;

@@ -10,9 +10,6 @@ namespace {
 Config ConfigOf(ReadOnlyOption reads, bool check_quorum) {
   Config config;
   config.id = 1;
-  config.election_tick = 10;
-  config.heartbeat_tick = 1;
-  config.max_inflight_messages = 256;
   config.read_only_option = reads;
   config.check_quorum = check_quorum;
   return config;
@@ -41,7 +38,9 @@ TEST(Config, WhatIsRecommendedIsTaken) {
 // Whoever mends one thing should not have to try again to hear of the next.
 // The reference stops at the first, so scripts compare how the text begins.
 TEST(Config, ARefusalNamesAllThatIsWrongAndTheReferencesFirstErrorFirst) {
-  EXPECT_EQ(RefusalOf(Config()),
+  EXPECT_EQ(RefusalOf({.election_tick = 0,
+                       .heartbeat_tick = 0,
+                       .max_inflight_messages = 0}),
             "cannot use none as id; heartbeat tick must be greater than 0; "
             "election tick must be greater than heartbeat tick; "
             "max inflight messages must be greater than 0");
@@ -57,13 +56,17 @@ TEST(Config, ARefusalNamesAllThatIsWrongAndTheReferencesFirstErrorFirst) {
             "ReadOnlyLeaseBased");
 }
 
-TEST(Config, TheRecommendedOneHasTheDocumentedValues) {
-  const Config config = Config::Recommended(1);
+TEST(Config, APlainOneHasTheSafeValues) {
+  const Config config;
   EXPECT_EQ(config.election_tick, 10U);
   EXPECT_EQ(config.max_size_per_message, 1U << 20U);
   EXPECT_EQ(config.max_uncommitted_entries_size, 1U << 30U);
   EXPECT_TRUE(config.pre_vote);
   EXPECT_TRUE(config.check_quorum);
+  EXPECT_TRUE(config.step_down_on_removal);
+  EXPECT_TRUE(config.empty_repeated_probes);
+  EXPECT_EQ(config.lease_margin, 2U);
+  EXPECT_EQ(RefusalOf({.id = 1}), "");
 }
 
 }  // namespace

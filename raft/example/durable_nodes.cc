@@ -59,10 +59,6 @@ struct Member {
       : line(exchange, id) {
     raft::NodeOptions options;
     options.config.id = id;
-    options.config.election_tick = 10;
-    options.config.heartbeat_tick = 1;
-    options.config.max_size_per_message = 1 << 20;
-    options.config.max_inflight_messages = 256;
     options.config.disable_proposal_forwarding = true;
     options.founders = {{1, {}}, {2, {}}, {3, {}}};
     options.tick = std::chrono::milliseconds(20);

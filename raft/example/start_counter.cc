@@ -4,10 +4,8 @@
 //
 // It needs the library and its disk (@raftproof//raft:durable, or
 // raftproof-durable).
-#include <cstdint>
 #include <filesystem>
 #include <iostream>
-#include <random>
 #include <span>
 #include <string>
 #include <utility>
@@ -81,8 +79,6 @@ int main(int argc, char** argv) {
   raft::durable::DiskOptions options;
   options.log_directory = std::string(argv[1]) + "/log";
   options.snapshot_directory = std::string(argv[1]) + "/snapshots";
-  std::random_device random;
-  options.log.number = uint64_t{random()} << 32 | random();
   auto disk = raft::durable::StartDisk(files, options);
   if (!disk) {
     std::cerr << "start_counter: " << disk.error().Text() << '\n';

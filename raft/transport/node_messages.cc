@@ -101,15 +101,20 @@ std::optional<ProposalStamp> StampIn(const Message& proposal) {
                        .commit = word(kStampWordBytes)};
 }
 
-void RemoveStamp(Message& proposal) { proposal.log_term = 0; }
-
-void AddOlderStamp(const OlderStamp& stamp, Message& proposal) {
-  proposal.reject_hint = stamp.mark;
-  proposal.index = stamp.newest_call;
+void AddRefusalMark(uint64_t mark, Message& proposal) {
+  proposal.reject_hint = mark;
 }
 
-OlderStamp OlderStampIn(const Message& proposal) {
-  return {.mark = proposal.reject_hint, .newest_call = proposal.index};
+uint64_t RefusalMarkIn(const Message& proposal) { return proposal.reject_hint; }
+
+void AddWaivers(ChangeWaivers waivers, Message& proposal) {
+  proposal.vote = (waivers.may_lose_quorum ? 1U : 0U) |
+                  (waivers.may_promote_lagging_learner ? 2U : 0U);
+}
+
+ChangeWaivers WaiversIn(const Message& proposal) {
+  return {.may_lose_quorum = (proposal.vote & 1U) != 0,
+          .may_promote_lagging_learner = (proposal.vote & 2U) != 0};
 }
 
 Message ReceiptsMessage(const Receipts& receipts, NodeId from, NodeId to) {
@@ -132,25 +137,16 @@ std::optional<Receipts> ReceiptsIn(const Message& message) {
 
 Message RefusalMessage(const ProposalRefusal& refusal, NodeId from, NodeId to) {
   Message message = ResponseToProposal(refusal.mark, from, to);
-  message.index = refusal.newest_call;
   message.commit = refusal.reason;
   message.context = refusal.text;
-  for (const uint64_t hash : refusal.entry_hashes) {
-    message.entries.push_back({.index = hash});
-  }
   return message;
 }
 
 std::optional<ProposalRefusal> RefusalIn(const Message& message) {
   if (KindOf(message) != MessageKind::kRefusal) return std::nullopt;
-  ProposalRefusal refusal = {.mark = message.reject_hint,
-                             .reason = message.commit,
-                             .text = message.context,
-                             .newest_call = message.index};
-  for (const Entry& entry : message.entries) {
-    refusal.entry_hashes.push_back(entry.index);
-  }
-  return refusal;
+  return ProposalRefusal{.mark = message.reject_hint,
+                         .reason = message.commit,
+                         .text = message.context};
 }
 
 Message MessageOfDigest(const DigestMessage& digest, NodeId from, NodeId to) {

@@ -18,7 +18,7 @@ namespace raft {
 // What a message from a peer means to a node.
 enum class MessageKind : uint8_t {
   kCore,               // The node adds nothing to it.
-  kProposal,           // ProposalStamp, OlderStamp.
+  kProposal,           // ProposalStamp, a refusal mark, ChangeWaivers.
   kReceipts,           // Receipts.
   kRefusal,            // ProposalRefusal.
   kHeartbeat,          // HeartbeatFields.
@@ -52,17 +52,23 @@ struct ProposalStamp {
 // REQUIRES: the term is not 0.
 void AddStamp(const ProposalStamp& stamp, Message& proposal);
 std::optional<ProposalStamp> StampIn(const Message& proposal);
-// What a leader of release 0.5.0 sees.
-void RemoveStamp(Message& proposal);
 
-// The stamp of releases 0.4.0 and 0.5.0, whose leaders echo it in a refusal.
-struct OlderStamp {
-  uint64_t mark = 0;  // 0: the sender accepts no refusal.
-  uint64_t newest_call = 0;
-  friend bool operator==(const OlderStamp&, const OlderStamp&) = default;
+// A sender whose transport never duplicates a message adds ProposalStamp::mark.
+// Any member may then refuse the proposal, not only the leader of its term. 0:
+// the sender has added none.
+void AddRefusalMark(uint64_t mark, Message& proposal);
+uint64_t RefusalMarkIn(const Message& proposal);
+
+// The checks of Node::Change that its caller turns off.
+struct ChangeWaivers {
+  // The new voters need not have a quorum that responds and has caught up.
+  bool may_lose_quorum = false;
+  // A promoted learner need not respond, nor have caught up.
+  bool may_promote_lagging_learner = false;
+  friend bool operator==(const ChangeWaivers&, const ChangeWaivers&) = default;
 };
-void AddOlderStamp(const OlderStamp& stamp, Message& proposal);
-OlderStamp OlderStampIn(const Message& proposal);
+void AddWaivers(ChangeWaivers waivers, Message& proposal);
+ChangeWaivers WaiversIn(const Message& proposal);
 
 // The entries that a leader has appended for the proposals of one run.
 struct Receipts {
@@ -83,9 +89,6 @@ struct ProposalRefusal {
   uint64_t mark = 0;
   uint64_t reason = 0;  // A raft::Reason, and never 0.
   Payload text = {};
-  // Followers before release 0.6.0 need these two.
-  uint64_t newest_call = 0;
-  std::vector<uint64_t> entry_hashes = {};
   friend bool operator==(const ProposalRefusal&,
                          const ProposalRefusal&) = default;
 };

@@ -28,7 +28,8 @@ void CheckAddedFields(const Message& message) {
   Message proposal = {.entries = message.entries};
   const std::optional<ProposalStamp> stamp = StampIn(message);
   if (stamp) AddStamp(*stamp, proposal);
-  AddOlderStamp(OlderStampIn(message), proposal);
+  AddRefusalMark(RefusalMarkIn(message), proposal);
+  AddWaivers(WaiversIn(message), proposal);
   Message heartbeat;
   SetFields(HeartbeatFieldsIn(message), heartbeat);
   Message response = message;
@@ -36,7 +37,8 @@ void CheckAddedFields(const Message& message) {
   Message snapshot = message;
   AddSnapshotIds(TakeSnapshotIds(snapshot), snapshot);
   RAFT_CHECK(StampIn(proposal) == stamp &&
-                 OlderStampIn(proposal) == OlderStampIn(message) &&
+                 RefusalMarkIn(proposal) == RefusalMarkIn(message) &&
+                 WaiversIn(proposal) == WaiversIn(message) &&
                  HeartbeatFieldsIn(heartbeat) == HeartbeatFieldsIn(message) &&
                  response == message && snapshot == message,
              "the fields that a node adds changed in a round trip");

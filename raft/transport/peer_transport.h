@@ -75,7 +75,8 @@ class PeerTransport : public Transport {
   // Called before Start. A transport that carries ids sends those of `gate`,
   // which outlives Stop, and delivers only what the gate admits. It returns its
   // configured cluster id (0 if its protocol has none). Other transports return
-  // nothing, and their nodes do not check peers. A wrapper forwards this call.
+  // nothing, and Node::Start takes them only with IdentityMode::kOff. A wrapper
+  // forwards this call.
   virtual std::optional<uint64_t> CarryIdentity(IdentityGate& /*gate*/) {
     return std::nullopt;
   }
@@ -88,6 +89,11 @@ class PeerTransport : public Transport {
   virtual std::optional<uint64_t> BulkBytesFrom(NodeId /*id*/) const {
     return std::nullopt;
   }
+  // False while this node cannot connect to the address of `id`. Only a
+  // transport that also sends over the connections that its peers open needs
+  // it: such a peer may follow the log, and yet never get a snapshot. It never
+  // waits. A wrapper forwards this call.
+  virtual bool CanDial(NodeId /*id*/) const { return true; }
 };
 
 }  // namespace raft

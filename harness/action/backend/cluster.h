@@ -26,6 +26,7 @@ struct Option {
   // Unless the second is 0, it also takes any number in this range.
   uint64_t number_min = 0;
   uint64_t number_max = 0;
+  std::string standard = {};  // The default of the code under test, if any.
 
   bool Lists(std::string_view text) const;
   bool Takes(std::string_view text) const;

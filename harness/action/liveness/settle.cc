@@ -108,8 +108,7 @@ invariants::Reason Await(Rounds& rounds, uint64_t bound,
 // A scenario's phase makes no calls that its author has not written, and a
 // sick or deaf member may disturb any call.
 bool DemandsEveryCall(const Rounds& rounds, const SettleOption& option) {
-  const WorkloadHost* const host = WorkloadOf(rounds.world());
-  return host != nullptr && host->DemandsSuccess() && !option.exact &&
+  return WorkloadOf(rounds.world()) != nullptr && !option.exact &&
          !rounds.outside().deaf &&
          std::ranges::none_of(rounds.outside().faults, IsSick);
 }

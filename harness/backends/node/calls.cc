@@ -97,6 +97,18 @@ std::string Calls::DataOf(const Call& call) {
   return call.kind == Kind::kCommand ? Operations::Wrap(*call.operation) : "";
 }
 
+// A change of etcd's first format has a random number.
+size_t Calls::EntryBytesMax(const Call& call) const {
+  const auto& changes = call.change.changes;
+  if (settings_.old_changes == 0 || changes.size() != 1)
+    return DataOf(call).size();
+  return raft::wire::Encode(raft::ConfChange{.id = UINT64_MAX,
+                                             .type = changes[0].type,
+                                             .node_id = changes[0].node_id,
+                                             .context = call.change.context})
+      .size();
+}
+
 // No client waits for it, so it has a number that no request of one has.
 void Calls::ReadLocally(uint64_t key) {
   constexpr uint64_t kFirstSequence = uint64_t{1} << 40U;
@@ -123,15 +135,17 @@ bool Calls::IsIdempotent(const Call& call) const {
 
 // The oracle and the ledger follow a command whose bytes are unique.
 void Calls::NoteProposal(const Call& call) {
-  if (call.kind == Kind::kChange)
+  if (call.kind == Kind::kChange) {
     run_.call_entries.Called(DataOf(call), /*counts_entries=*/true);
+    facts_.ChangeArrived(call.change);
+  }
   if (call.kind != Kind::kCommand) return;
   goals_.Proposing(*call.operation);
   if (IsIdempotent(call)) return;
   run_.call_entries.Called(
       DataOf(call),
       run_.workload.retries
-          ? settings_.older_leaders == 0 || settings_.delivers_at_most_once != 0
+          ? settings_.old_changes == 0 || settings_.delivers_at_most_once != 0
           : settings_.SendsEqualBytes());
 }
 
@@ -159,7 +173,7 @@ void Calls::Invoke(Call& call, const raft::Done& done) {
     case Kind::kLocalRead:
       return node.ReadLocally(Operations::Wrap(*call.operation), ticks, done);
     case Kind::kChange:
-      return node.Change(call.change, ticks, done);
+      return node.Change(call.change, ticks, done, settings_.waivers());
     case Kind::kSnapshot:
       return node.TakeSnapshot(ticks, done);
     case Kind::kTransfer:
@@ -189,7 +203,7 @@ raft::Answer Calls::InvokeAndWait(const Call& call) {
     case Kind::kLocalRead:
       return node.ReadLocally(Operations::Wrap(*call.operation), ticks);
     case Kind::kChange:
-      return node.Change(call.change, ticks);
+      return node.Change(call.change, ticks, settings_.waivers());
     case Kind::kTransfer:
       return node.Transfer(call.to, ticks);
     default:
@@ -297,7 +311,7 @@ void Calls::End(Call& call, const raft::Answer& answer) {
   }
   const bool has_entry =
       call.kind == Kind::kCommand || call.kind == Kind::kChange;
-  if (has_entry && settings_.older_leaders == 0)
+  if (has_entry && settings_.old_changes == 0)
     run_.call_entries.Answered(node_, answer.place, call.written_before);
 }
 
@@ -333,17 +347,14 @@ void Calls::CheckLimits(const Call& call, const raft::Answer& answer) {
 }
 
 void Calls::CheckCause(const Call& call, const raft::Answer& answer) {
-  if (answer.outcome == raft::Outcome::kApplied ||
-      settings_.demands_success == 0) {
-    return;
-  }
+  if (answer.outcome == raft::Outcome::kApplied) return;
   facts_.Observe();
   const FailedCall failed = {.run = run_,
                              .node = node_,
                              .observer = facts_,
                              .call = call,
                              .answer = answer,
-                             .entry_bytes = DataOf(call).size(),
+                             .entry_bytes = EntryBytesMax(call),
                              .may_have_stopped = may_have_stopped_()};
   if (IsUndisturbedTimeout(failed)) ++undisturbed_timeouts_;
   const std::optional<MissingCause> missing = FindMissingCause(failed);
@@ -363,6 +374,10 @@ void Calls::Refused(const Call& call, const raft::Answer& answer) {
       answer.reason == raft::Reason::kRejected && run_.member(node_).up() &&
       run_.member(node_).configuration().voters.Contains(call.to)) {
     run_.events.Reach(invariants::Milestone::kTransferRefused);
+  }
+  if (call.kind == Kind::kChange && answer.reason == raft::Reason::kRejected &&
+      facts_.changes().HasWithheld(call.change)) {
+    run_.events.Reach(invariants::Milestone::kUnsafeChangeRefused);
   }
   if (call.retries_left > 0 && answer.reason != raft::Reason::kDeadline) {
     Call retry = call;
@@ -398,8 +413,7 @@ void Calls::LoopIsIdle(bool ticked) {
 void Calls::CheckIdle() {
   const raft::NodeId leader = probe_.driver().node().core().lead();
   const auto call = std::ranges::find_if(open_, [&](const Call* one) {
-    const bool is_done = one->kind == Kind::kTransfer && one->to == leader &&
-                         settings_.demands_success != 0;
+    const bool is_done = one->kind == Kind::kTransfer && one->to == leader;
     return (one->is_local() || is_done) && !one->ended;
   });
   if (call == open_.end()) return;

@@ -80,6 +80,7 @@ class Calls {
   void NoteRequest(const Action& action, const Operation& operation);
   // The data of the call's entry; empty if it has none.
   static std::string DataOf(const Call& call);
+  size_t EntryBytesMax(const Call& call) const;
   void Begin(Call call);
   void NoteCircumstances(Call& call);
   std::string Describe(const Call& call) const;

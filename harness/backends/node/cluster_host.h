@@ -82,9 +82,6 @@ class ClusterHost final : public WorkloadHost {
   uint64_t TimeoutIfReading(raft::NodeId id) const override {
     return live_->hosts[id - 1]->TimeoutIfReading();
   }
-  bool DemandsSuccess() const override {
-    return live_->run.settings.demands_success != 0;
-  }
   CallCounts CountCalls(raft::NodeId id) const override {
     return live_->hosts[id - 1]->CountCalls();
   }

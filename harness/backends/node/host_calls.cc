@@ -15,10 +15,8 @@ bool NodeHost::DoCall(const Action& action) {
   const auto call = static_cast<NodeCall>(action.option);
   const bool blocks =
       call == NodeCall::kGetStatus || call == NodeCall::kWaitForLeader;
-  // Neither needs a round trip. In older traces the liveness phase forbids
-  // them.
-  if (blocks && !(run_.settings.demands_success != 0 ? CanWait() : MayBlock()))
-    return false;
+  // Neither needs a round trip.
+  if (blocks && !CanWait()) return false;
   switch (call) {
     case NodeCall::kReadLocally:
       life.calls.ReadLocally(node_fault::kKey(action));

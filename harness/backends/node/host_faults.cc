@@ -239,8 +239,7 @@ void NodeHost::InspectIdle() {
                         "node {} keeps running after its {} has failed", id_,
                         life.machine.failed() ? "state machine" : "disk");
   }
-  if (const std::string& error = disk_.damage().fatal_error;
-      !error.empty() && run_.settings.demands_success != 0) {
+  if (const std::string& error = disk_.damage().fatal_error; !error.empty()) {
     run_.events.Violate(kFailuresStopTheNode, "ignores_error",
                         "node {} keeps running after an I/O error in {}", id_,
                         error);

@@ -131,7 +131,7 @@ class NodeBackend final : public Backend {
     if (CombineOptions(Random(seeds.Next()), cluster)) {
       standard = WithRecommendedConfig(setup);
     } else if (setup.max_skew == 1) {
-      standard.lease_margin = raft::Config().lease_margin;
+      standard.lease_margin = 0;  // The node raises it.
     }
     for (const std::string& one : chosen) (void)harness::Set(standard, one);
     if (ValidateForSubject(standard) && InsideAtlas(standard)) setup = standard;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <string>
-#include <string_view>
 
 #include "harness/backends/node/node_disk.h"
 #include "harness/world/driven_member.h"
@@ -10,15 +9,6 @@
 #include "raft/base/payload.h"
 
 namespace harness::node_sim {
-namespace {
-
-raft::Result<void> AdmitUnlessLow(std::string_view /*command*/,
-                                  const raft::LogLoad& load) {
-  if (!load.low_on_space) return {};
-  return raft::Fail(raft::ErrorCode::kIo, "its disk is nearly full");
-}
-
-}  // namespace
 
 Setup WithRecommendedConfig(Setup setup) {
   const raft::Config config = raft::Config::Recommended(1);
@@ -82,7 +72,8 @@ invariants::Mechanisms MechanismsOf(const Settings& settings,
   if (settings.admit != 0 && settings.reserve_bytes != 0) {
     mechanisms |= has::kAdmission;
   }
-  if (settings.older_leaders != UINT64_MAX) mechanisms |= has::kReceipts;
+  if (settings.old_changes == 0) mechanisms |= has::kReceipts;
+  if (settings.ChecksChanges()) mechanisms |= has::kChangeChecks;
   if (settings.delivers_at_most_once == 0) mechanisms |= has::kDuplicates;
   if (settings.empty_repeated_probes != 0) mechanisms |= has::kEmptyProbes;
   if (settings.clock_start != 0) mechanisms |= has::kLateClock;
@@ -98,8 +89,6 @@ invariants::Mechanisms MechanismsOf(const Settings& settings,
   }
   if (settings.preemption != 0 && MayPreempt(workload))
     mechanisms |= has::kPreemption;
-  if (settings.other_calls != 0 || settings.demands_success != 0)
-    mechanisms |= has::kOtherCalls;
   if (settings.command_bytes_max < raft::NodeOptions().command_bytes_max)
     mechanisms |= has::kCommandLimit;
   if (workload.open != nullptr) mechanisms |= has::kStateOnDisk;
@@ -172,8 +161,8 @@ raft::NodeOptions NodeOptionsOf(const Settings& settings, raft::NodeId id) {
   options.yields_when_sick = settings.yields_when_sick != 0;
   options.result_bytes_max = settings.result_bytes_max;
   options.term_bound_step = settings.term_bound_step;
-  if (settings.term_bound_step == UINT64_MAX) options.term_bound_step.reset();
-  if (settings.admit != 0) options.admit = AdmitUnlessLow;
+  options.old_changes = settings.old_changes != 0;
+  if (settings.admit == 0) options.admit = nullptr;
   return options;
 }
 

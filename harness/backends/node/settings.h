@@ -13,6 +13,7 @@
 #include "invariants/goal_needs.h"
 #include "raft/cluster/node/node_options.h"
 #include "raft/durable/disk_storage/disk_storage.h"
+#include "raft/transport/node_messages.h"
 #include "raft/types.h"
 
 namespace harness::node_sim {
@@ -52,7 +53,7 @@ struct Settings {
   uint64_t yields_when_sick = 0;
   uint64_t result_bytes_max = 0;
   uint64_t admit = 0;
-  uint64_t older_leaders = 0;  // Bit n - 1 stands for node n.
+  uint64_t old_changes = 0;
   uint64_t equal_bytes = 0;
   uint64_t empty_repeated_probes = 0;
   uint64_t clock_start = 0;  // In milliseconds.
@@ -64,21 +65,20 @@ struct Settings {
   uint64_t log_kept_bytes_max = 0;
   uint64_t open_segments_max = 0;
   uint64_t detects_lost_tail = 0;
-  uint64_t term_bound_step = 0;  // UINT64_MAX: no bound.
-  uint64_t digests = 0;          // The number of schemes among the nodes.
+  uint64_t term_bound_step = 0;
+  uint64_t digests = 0;  // The number of schemes among the nodes.
   uint64_t damage = 0;
   uint64_t preemption = 0;
   uint64_t other_calls = 0;
   uint64_t manual_ticks = 0;
-  uint64_t judges_reads = 0;
-  uint64_t demands_success = 0;
+  uint64_t waived_checks = 0;  // Bit 0: the quorum. Bit 1: promotions.
 
-  bool IsOlderLeader(raft::NodeId id) const {
-    return (older_leaders >> (id - 1) & 1U) != 0;
+  bool SendsEqualBytes() const { return equal_bytes != 0 && old_changes == 0; }
+  raft::ChangeWaivers waivers() const {
+    return {.may_lose_quorum = (waived_checks & 1U) != 0,
+            .may_promote_lagging_learner = (waived_checks & 2U) != 0};
   }
-  bool SendsEqualBytes() const {
-    return equal_bytes != 0 && older_leaders == 0;
-  }
+  bool ChecksChanges() const { return waived_checks != 3; }
 };
 
 // Returns all options with the values that a run may draw.
@@ -89,11 +89,11 @@ std::vector<Option> SettingsOptions();
 bool CombineOptions(Random random, Cluster& cluster);
 // Returns `setup` with the values of Config::Recommended.
 Setup WithRecommendedConfig(Setup setup);
-// An option that `cluster` does not set has its first value.
+// An option that `cluster` does not set has its first value. `old_changes` turns
+// the ids and the digests off, as it does in the library.
 Settings SettingsOf(const Cluster& cluster);
 
-// The options have the library's defaults, and no leader is of an older
-// release.
+// The options have the library's defaults.
 Cluster DefaultNodeCluster();
 
 Capabilities CapabilitiesOf(const Cluster& cluster);

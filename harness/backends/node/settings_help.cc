@@ -70,9 +70,10 @@ constexpr auto kHelp = std::to_array<Help>({
      "times the setting. Starts in the liveness phase use the setting."},
     {"admit",
      "1: `NodeOptions::admit` refuses commands while disk space is low."},
-    {"older_leaders",
-     "`none` in 7 runs of 8. `first` or `all`: node 1, or every node, leads "
-     "like [release 0.5.0](compatibility.md#older-leaders)."},
+    {"old_changes",
+     "1, in 1 run of 16: the nodes run [as beside "
+     "etcd](compatibility.md#members-of-etcd), and match calls by their bytes "
+     "(`NodeOptions`). That turns `identity` and `digests` off."},
     {"equal_bytes",
      "1: equal commands and equal membership changes reach the node as equal "
      "bytes."},
@@ -97,14 +98,9 @@ constexpr auto kHelp = std::to_array<Help>({
     {"manual_ticks",
      "1, in 1 run of 16: the node has no timer, and the application calls "
      "`Node::Tick`."},
-    {"judges_reads",
-     "1, in every run: the liveness phase demands a result for each read that "
-     "is still open."},
-    {"demands_success",
-     "1, in every run: [each failure needs a "
-     "cause](node-simulation.md#causes), "
-     "each injected error needs an effect, and the liveness phase makes every "
-     "kind of call."},
+    {"waived_checks",
+     "The [checks](library.md#membership-changes) that each `Node::Change` "
+     "waives."},
 });
 
 }  // namespace

@@ -69,7 +69,9 @@ void AddDefaults(std::vector<Row>& rows) {
       {"log_kept_bytes_max", node.log_kept_bytes_max},
       {"open_segments_max", disk.log.open_segments_max},
       {"detects_lost_tail", disk.log.detects_lost_tail},
-      {"term_bound_step", node.term_bound_step.value_or(UINT64_MAX)},
+      {"term_bound_step", node.term_bound_step},
+      {"old_changes", node.old_changes},
+      {"waived_checks", 0},
   };
   for (const auto& [name, number] : defaults) {
     Row& row = *std::ranges::find(rows, name, &Row::name);
@@ -139,10 +141,7 @@ std::vector<Row> MakeRows() {
       {"yields_when_sick", &Settings::yields_when_sick, {{0}, {1}}},
       {"result_bytes_max", &Settings::result_bytes_max, {{kAnyResults}, {2}}},
       {"admit", &Settings::admit, {{0}, {1}}},
-      {"older_leaders",
-       &Settings::older_leaders,
-       {{UINT64_MAX, "all"}, {0, "none"}, {1, "first"}},
-       {1, 14, 1}},
+      {"old_changes", &Settings::old_changes, {{0}, {1}}, {15, 1}},
       {"equal_bytes", &Settings::equal_bytes, {{0}, {1}}, {1, 1}},
       {"empty_repeated_probes",
        &Settings::empty_repeated_probes,
@@ -173,15 +172,17 @@ std::vector<Row> MakeRows() {
       {"detects_lost_tail", &Settings::detects_lost_tail, {{0}, {1}}, {1, 15}},
       {"term_bound_step",
        &Settings::term_bound_step,
-       {{UINT64_MAX, "none"}, {0}, {1}, {2}},
+       {{UINT64_MAX, "unlimited"}, {0}, {1}, {2}},
        {1, 5, 5, 5}},
       {"digests", &Settings::digests, {{0}, {1}, {2}}, {6, 1, 1}},
       {"damage", &Settings::damage, {{0}, {1}}, {3, 1}},
       {"preemption", &Settings::preemption, {{0}, {1}}, {1, 1}},
       {"other_calls", &Settings::other_calls, {{0}, {1}}, {3, 1}},
       {"manual_ticks", &Settings::manual_ticks, {{0}, {1}}, {15, 1}},
-      {"judges_reads", &Settings::judges_reads, {{0}, {1}}, {0, 1}},
-      {"demands_success", &Settings::demands_success, {{0}, {1}}, {0, 1}},
+      {"waived_checks",
+       &Settings::waived_checks,
+       {{3, "both"}, {0, "none"}, {1, "quorum"}, {2, "promotion"}},
+       {3, 3, 1, 1}},
   };
   AddDefaults(rows);
   return rows;
@@ -224,6 +225,7 @@ std::vector<Option> SettingsOptions() {
     Option& option = options.emplace_back();
     option.name = row.name;
     option.help = HelpOf(row.name);
+    option.standard = row.standard;
     AllowScaledValues(option);
     option.undrawn = row.weights.empty() ? row.undrawn : row.values.size();
     for (const Value& value : row.values) {
@@ -257,9 +259,6 @@ bool CombineOptions(Random random, Cluster& cluster) {
 Cluster DefaultNodeCluster() {
   Cluster cluster = {{.drive = static_cast<uint64_t>(Drive::kNode)}};
   auto& options = cluster.settings.options;
-  options.emplace_back("older_leaders", "none");
-  options.emplace_back("judges_reads", "1");
-  options.emplace_back("demands_success", "1");
   for (const Row& row : Rows()) {
     if (!row.standard.empty()) options.emplace_back(row.name, row.standard);
   }
@@ -280,6 +279,10 @@ Settings SettingsOf(const Cluster& cluster) {
                         settings.*row.member);
       }
     }
+  }
+  if (settings.old_changes != 0) {
+    settings.identity = static_cast<uint64_t>(raft::IdentityMode::kOff);
+    settings.digests = 0;
   }
   return settings;
 }

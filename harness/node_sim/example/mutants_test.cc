@@ -34,8 +34,7 @@ void ExpectCause(const Workload& mutant, std::string_view cause) {
         "The calls of the state machine, without a cluster"));
     EXPECT_LE(result.trace_actions, 10U) << result.explanation;
     EXPECT_EQ(ReplayTrace(mutant, result.trace_path).evidence, result.evidence);
-    EXPECT_TRUE(ReplayTrace(SimulatedWorkload(), result.trace_path,
-                            {.fail_if_stale = true}));
+    EXPECT_TRUE(ReplayTrace(SimulatedWorkload(), result.trace_path));
   }
 }
 

@@ -115,7 +115,7 @@ TEST(NodeExplanation, TellsTheRemovalOnlyOfAFileThatTheErrorNames) {
 }
 
 TEST(NodeExplanation, AReceiptIsNoReadResponse) {
-  RecordedRun run(ThreeNodes({{"older_leaders", "none"}}));
+  RecordedRun run(ThreeNodes({}));
   run.Complete({.verb = Verb::kTimeout, .node = 1});
   run.Complete({.verb = Verb::kPropose, .node = 2, .client = 1});
   const Frames frames = run.Show();

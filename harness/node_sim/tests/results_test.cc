@@ -118,22 +118,22 @@ TEST(Results, AQueryACheckOrAPropertyShowsTheState) {
 }
 
 TEST(Results, ATraceWithOtherResultsIsStale) {
-  const ReplayOptions strict = {.fail_if_stale = true};
   const std::string path =
       SimulateAloud(Ordering({.restores = false}), {}).result.trace_path;
-  EXPECT_TRUE(ReplayTrace(Ordering(), path, strict));
+  EXPECT_TRUE(ReplayTrace(Ordering(), path));
 
   const Workload refusing = Ordering({.result = Ok, .restores = false});
-  const SimulationResult lenient = ReplayTrace(refusing, path);
+  const SimulationResult lenient =
+      ReplayTrace(refusing, path, {.fail_if_stale = false});
   EXPECT_TRUE(lenient);
   EXPECT_EQ(lenient.stale_results, 1U);
-  EXPECT_THAT(ReplayTrace(refusing, path, strict).error,
+  EXPECT_THAT(ReplayTrace(refusing, path).error,
               HasSubstr("1 of the 1 recorded results"));
 
   Trace older = ReadTrace(path).value();
   older.results.clear();
   ASSERT_TRUE(WriteTrace(path, older));
-  EXPECT_TRUE(ReplayTrace(refusing, path, strict));
+  EXPECT_TRUE(ReplayTrace(refusing, path));
 }
 
 TEST(Results, AFixMayChangeTheResultThatTheViolationNames) {
@@ -155,7 +155,7 @@ TEST(Results, AFixMayChangeTheResultThatTheViolationNames) {
   Workload fixed = Ordering(
       {.result = [](uint64_t count) { return std::to_string(count - 1); }});
   fixed.model = wrong.model;
-  EXPECT_TRUE(ReplayTrace(fixed, found.trace_path, {.fail_if_stale = true}));
+  EXPECT_TRUE(ReplayTrace(fixed, found.trace_path));
 }
 
 TEST(Failure, PrintsItsCauseOnceAndNamesNoNodeWithoutACluster) {

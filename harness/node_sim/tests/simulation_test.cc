@@ -233,22 +233,22 @@ TEST(Simulate, ATraceReplaysAfterTheGeneratorHasChanged) {
                   .error.contains("is not a run of"));
 }
 
-TEST(ReplayTrace, ReportsStaleActionsAndFailsOnThemOnRequest) {
+TEST(ReplayTrace, ReportsStaleActionsAndFailsOnThemUnlessWaived) {
   const std::string path =
       Simulate(CountingUntil([] { throw std::range_error("full"); }), Quickly())
           .trace_path;
-  const ReplayOptions strict = {.fail_if_stale = true};
-  EXPECT_TRUE(ReplayTrace(Counting(), path, strict));
+  EXPECT_TRUE(ReplayTrace(Counting(), path));
 
   Trace trace = ReadTrace(path).value();
   trace.fingerprints.clear();
   trace.actions.insert(trace.actions.begin(), 2,
                        {.verb = Verb::kRestart, .node = 1});
   ASSERT_TRUE(WriteTrace(path, trace));
-  const SimulationResult lenient = ReplayTrace(Counting(), path);
+  const SimulationResult lenient =
+      ReplayTrace(Counting(), path, {.fail_if_stale = false});
   EXPECT_TRUE(lenient);
   EXPECT_EQ(lenient.stale_actions, 2U);
-  const SimulationResult failed = ReplayTrace(Counting(), path, strict);
+  const SimulationResult failed = ReplayTrace(Counting(), path);
   EXPECT_FALSE(failed);
   EXPECT_TRUE(failed.error.contains("2 " + Describe(trace.actions[1])))
       << failed.error;
@@ -256,7 +256,7 @@ TEST(ReplayTrace, ReportsStaleActionsAndFailsOnThemOnRequest) {
   ReplayResult accepted;
   accepted.no_ops = 2;
   ASSERT_TRUE(AcceptReplay(path, accepted));
-  EXPECT_TRUE(ReplayTrace(Counting(), path, strict));
+  EXPECT_TRUE(ReplayTrace(Counting(), path));
 }
 
 TEST(Simulate, RejectsInvalidInput) {

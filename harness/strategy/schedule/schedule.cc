@@ -6,6 +6,7 @@
 #include <span>
 #include <utility>
 
+#include "harness/action/backend/older_options.h"
 #include "harness/strategy/byte_settling.h"
 #include "harness/strategy/byte_setup.h"
 #include "harness/strategy/bytes.h"
@@ -126,6 +127,7 @@ raft::Result<Schedule> ParseSchedule(std::string_view text) {
   if (!schedule.cluster.is_node() && !schedule.cluster.options.empty()) {
     return raft::Fail(raft::ErrorCode::kBadConfig, "options need drive=node");
   }
+  if (schedule.cluster.is_node()) UpgradeNodeOptions(schedule.cluster.options);
   if (schedule.Steps() > kScheduleStepsMax) {
     return raft::Fail(
         raft::ErrorCode::kBadConfig,

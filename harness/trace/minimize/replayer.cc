@@ -80,6 +80,11 @@ std::vector<Cluster> Replayer::Plainer(const Candidate& from,
   const size_t at = setting - SetupFields().size();
   const Option& option = backend_.info().options[at];
   const std::string& current = cluster.settings.options[at].second;
+  if (!option.standard.empty()) {
+    if (current == option.standard) return plainer;
+    plainer.emplace_back(cluster).settings.options[at].second = option.standard;
+    return plainer;
+  }
   for (const Option::Value& value : option.values) {
     if (current == value.text) break;
     plainer.emplace_back(cluster).settings.options[at].second = value.text;

@@ -42,18 +42,13 @@ class DiskLog : public LogStore {
   using MakeFiles = std::function<std::unique_ptr<durable::FileSystem>()>;
 
   // Opens what is there, or makes a log if there is nothing at
-  // options.log_directory. What DiskStorage says. A log that needs a number
-  // gets one that nobody can guess, unless options.log has one. `founders` are
-  // those of NodeOptions: a new log is born with them, so that no power cut
-  // leaves a part of that.
+  // options.log_directory. What DiskStorage says. A new log is born with
+  // `founders`, which are those of NodeOptions; without them the node writes
+  // its own. `executor` supplies the workers, time and randomness.
   static Result<std::unique_ptr<DiskLog>> Open(
       durable::DiskOptions options, const MakeFiles& make_files,
-      std::span<const Peer> founders = {});
-  // The same, with the workers, time and randomness of `executor`.
-  static Result<std::unique_ptr<DiskLog>> Open(durable::DiskOptions options,
-                                               const MakeFiles& make_files,
-                                               std::span<const Peer> founders,
-                                               Executor& executor);
+      std::span<const Peer> founders = {},
+      Executor& executor = ThreadExecutor());
   // Waits for the disk.
   ~DiskLog() override;
 

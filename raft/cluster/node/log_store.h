@@ -83,15 +83,21 @@ class LogStore {
   virtual std::string_view store_problem() const { return {}; }
 
   // True if the store keeps what SaveIdentity is given. A member without that
-  // has no directory id, and its peers cannot tell when it was wiped. A state
-  // machine on disk requires it.
+  // has no directory id, and its peers cannot tell when it was wiped.
+  // Node::Start requires it unless the store is volatile, or the identity mode
+  // is kOff and the state machine is in memory.
   virtual bool keeps_identity() const { return false; }
   // What was saved last before the store was opened. Empty for a new log, and
-  // nothing for a log that was created without it.
+  // nothing for a log that has entries from before it kept an identity.
   virtual std::optional<std::string> identity() const { return std::nullopt; }
   // Replaces that. Before Start it is durable on return. Afterwards it becomes
   // durable before any later Write or Compact, and `written` reports a failure.
-  virtual Result<void> SaveIdentity(std::string /*bytes*/) { return {}; }
+  // Called only if keeps_identity is true.
+  virtual Result<void> SaveIdentity(std::string /*bytes*/) {
+    return Fail(ErrorCode::kBadConfig,
+                "a log store that keeps an identity must implement "
+                "SaveIdentity");
+  }
   // True if no node restarts on this store. A member stores its lease promise
   // with its identity, so it makes none unless this or keeps_identity is true.
   virtual bool is_volatile() const { return false; }

@@ -23,6 +23,7 @@
 #include "raft/cluster/node/log_store.h"
 #include "raft/cluster/node/loop/apply_pipeline.h"
 #include "raft/cluster/node/loop/campaign_timer.h"
+#include "raft/cluster/node/loop/change_gate.h"
 #include "raft/cluster/node/loop/disk_health.h"
 #include "raft/cluster/node/loop/divergence_watch.h"
 #include "raft/cluster/node/loop/forwarding.h"
@@ -83,8 +84,9 @@ class Loop : private Effects {
   void Written(const Result<size_t>& writes);
 
   // The calls of Node, each with its deadline in ticks from now.
-  void Propose(Payload data, uint64_t ticks, Reply reply);
-  void Change(const ConfChangeV2& change, uint64_t ticks, Reply reply);
+  void Propose(Payload data, bool idempotent, uint64_t ticks, Reply reply);
+  void Change(const ConfChangeV2& change, ChangeWaivers waivers, uint64_t ticks,
+              Reply reply);
   void Read(std::string question, uint64_t ticks, Reply reply);
   void ReadLocally(std::string question, uint64_t ticks, Reply reply);
   void Transfer(NodeId to, uint64_t ticks, Reply reply);
@@ -125,11 +127,13 @@ class Loop : private Effects {
   void TakeForCore(Message&& message);
   void TakeHeartbeatResponse(Message& response);
   void TakeForwarded(const Message& message);
+  void AppendForwarded(const Message& message);
   Result<void> Step(Message&& message);
   // loop_calls.cc
   CallId Open(uint64_t ticks, Reply reply);
-  void Await(const Payload& data, uint64_t ticks, Reply reply);
-  void Refuse(Reply reply, const Error& error) const;
+  void ProposeChange(const Entry& entry, ChangeWaivers waivers, CallId call);
+  void Await(ForwardedCalls::Attempt attempt, ChangeWaivers waivers = {});
+  Answer RefusalOf(const Error& error) const;
   Result<void> Admit(const Payload& command);
   LogLoad Load(uint64_t command_bytes) const;
   // loop_effects.cc
@@ -196,6 +200,7 @@ class Loop : private Effects {
   TermBound term_bound_{context_, identity_};
   DivergenceWatch divergence_{context_, transport_, apply_.digests()};
   LeadershipTransfers transfers_{context_};
+  ChangeGate changes_;
 
   LogSizes unapplied_sizes_;  // Of written entries that are not applied.
   uint64_t proposed_bytes_ = 0;  // Admitted in this round, and not written yet.

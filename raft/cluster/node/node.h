@@ -36,6 +36,7 @@
 #include "raft/cluster/state_machine.h"
 #include "raft/driver.h"
 #include "raft/raw_node.h"
+#include "raft/transport/node_messages.h"
 #include "raft/transport/peer_transport.h"
 #include "raft/types.h"
 
@@ -75,9 +76,14 @@ class Node : private Receiver {
   // has forwarded a command, Propose soon ends with kUnknown, whereas this
   // sends the command again.
   void ProposeIdempotent(Payload command, uint64_t ticks, Done done);
-  // Changes the membership; applied when this node has made the change.
-  void Change(ConfChangeV2 change, uint64_t ticks, Done done);
-  Answer Change(ConfChangeV2 change, uint64_t ticks);
+  // Changes the membership; applied when this node has made the change. The
+  // leader refuses it with kRejected unless, within an election timeout, each
+  // promoted learner and a quorum of the new voters respond and have all that
+  // was committed at the request. A single voter may add a second.
+  void Change(ConfChangeV2 change, uint64_t ticks, Done done,
+              ChangeWaivers waivers = {});
+  Answer Change(ConfChangeV2 change, uint64_t ticks,
+                ChangeWaivers waivers = {});
   // Asks the state machine, linearizably: the answer has seen all that was
   // applied anywhere before the call.
   void Read(std::string question, uint64_t ticks, Done done);
@@ -106,14 +112,14 @@ class Node : private Receiver {
   // The most of it, without waiting.
   Glance GetGlance() const;
   // The ids of this member and its cluster, without waiting.
-  IdentityStatus GetIdentity() const { return identity_.Status(); }
+  IdentityStatus GetIdentity() const { return identity_->Status(); }
   // Lets a tick pass: where no clock does.
   void Tick();
 
  private:
   Node(NodeOptions options, std::unique_ptr<LogStore> log,
        PeerTransport& transport, StateMachine& machine, Driver driver,
-       IdentityRecord identity, DurableStart durable);
+       std::unique_ptr<IdentityKeeper> identity, DurableStart durable);
 
   Result<void> Deliver(Message&& message) override;
   void Unreachable(NodeId id) override;
@@ -143,7 +149,7 @@ class Node : private Receiver {
   std::atomic<size_t> deferred_refusals_ = 0;
   std::atomic<bool> removed_ = false;
   const OnException stop_on_exception_;  // From any thread.
-  IdentityKeeper identity_;
+  const std::unique_ptr<IdentityKeeper> identity_;
   std::unique_ptr<LogStore> log_;
   std::unique_ptr<Loop> loop_;
   Worker pictures_;

@@ -5,7 +5,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -44,20 +43,27 @@ inline constexpr uint64_t kSnapshotOverheadBytes = 1 << 20;
 inline constexpr uint64_t kSnapshotDataBytesMax =
     (uint64_t{1} << 31) - 1 - kSnapshotOverheadBytes;
 
+// The default of NodeOptions::admit. A node whose disk fills up would stop.
+inline Result<void> AdmitUnlessLowOnSpace(std::string_view /*command*/,
+                                          const LogLoad& load) {
+  if (!load.low_on_space) return {};
+  return Fail(ErrorCode::kIo, "its disk is nearly full");
+}
+
 struct NodeOptions {
   // The node's id and ticks, and all that the library lets one choose. Its
   // logger is called from the loop. Its storage writes are asynchronous, and
   // `applied` is the newest snapshot's, whatever is said here. With
   // disable_proposal_forwarding a follower refuses calls for the leader;
   // without it passes them on. Their bytes must be unique only with
-  // `old_changes` or a leader before version 0.6.0.
+  // `old_changes`.
   Config config;
   // Whom a new cluster begins with, if there is nothing in the log. Empty: the
   // node waits to be added.
   std::vector<Peer> founders;
 
   // Membership changes are written in the old form, the only one that members
-  // of etcd 3.4 make; those of more than one node are refused.
+  // of etcd 3.4 make; joint ones are refused.
   bool old_changes = false;
 
   // How long a tick lasts. 0: time passes only when Node::Tick says so.
@@ -94,7 +100,8 @@ struct NodeOptions {
   // Called from the loop, after all calls have ended; does not wait.
   std::function<void(const Error&)> on_failure = [](const Error&) {};
 
-  // `old_changes` implies kOff, because members of etcd take part.
+  // Except with kOff, the transport must carry ids, and a durable log must keep
+  // them. `old_changes` implies kOff, because members of etcd take part.
   IdentityMode identity = IdentityMode::kChecked;
 
   // With kSnapshotAutomatically, a snapshot is due once the log since the last
@@ -117,7 +124,7 @@ struct NodeOptions {
   // calls it before it proposes a command, and on the leader for a forwarded
   // one. An error refuses it with Reason::kNoSpace.
   std::function<Result<void>(std::string_view command, const LogLoad& load)>
-      admit = nullptr;
+      admit = AdmitUnlessLowOnSpace;
 
   // No message is ever duplicated, so even a member that cannot recognize a
   // duplicate may refuse a forwarded proposal. Node::Start sets this if the
@@ -155,9 +162,8 @@ struct NodeOptions {
   std::function<void(NodeId leader, Term term)> on_leader_change = nullptr;
 
   // RepairMember (recovery.h) needs a stored bound on the member's term. A term
-  // above the bound raises it to that term plus this step. None: a directory
-  // without a bound gets none, and releases before 0.6.0 can still open it.
-  std::optional<Term> term_bound_step = 64;
+  // above the bound raises it to that term plus this step.
+  Term term_bound_step = 64;
 };
 
 }  // namespace raft

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <string>
 #include <utility>
@@ -35,6 +34,8 @@ class OpenCalls {
   // `deadline` is in ticks of Expire's clock.
   CallId Add(Reply reply, uint64_t deadline);
   bool Has(CallId call) const { return calls_.contains(call); }
+  // See Reply::SetBegun. REQUIRES: Has(call).
+  void SetBegun(CallId call) { calls_.at(call).reply.SetBegun(); }
   void Give(CallId call, Answer answer);
   void Fail(CallId call, Reason reason, const std::string& detail);
   // Answers all whose deadline is not above `now`.
@@ -50,24 +51,9 @@ class OpenCalls {
   // `call` has passed `data` on to another node, which gives it a place. It is
   // known again by its bytes; so these must be unique, by a client's id and a
   // number in them, say: equal bytes are the same request, sent again.
-  // `term` is the one in which it was passed on. Only an entry that is later
-  // than `after` answers it. This serves leaders that send no receipts.
-  void AwaitCopy(const Payload& data, CallId call, Term term = kUnlimited,
-                 EntryId after = {});
-  bool has_copies() const { return !copies_.empty(); }
-  // Called when copies leave the node. Returns the newest call so far.
-  CallId MarkCopiesSent() { return sent_through_ = last_; }
-  // Ends the copy with this hash that was sent when `newest` was the newest
-  // call: its receiver has refused it, and no duplicate exists.
-  void RefuseCopy(uint64_t hash, CallId newest, Reason reason,
-                  const std::string& detail);
-  // Called at each tick with the term of the last applied entry. A copy of an
-  // earlier term was not committed in that term. If it is idempotent, `resend`
-  // sends it again and returns the current term, or 0 to be asked again.
-  // Otherwise it ends at the second such tick, because the old leader may just
-  // have passed it on.
-  void EndSupersededCopies(Term applied_term,
-                           const std::function<Term(const Payload&)>& resend);
+  // Only an entry that is later than `after` answers it. This serves clusters
+  // with members of etcd, which send no receipts.
+  void AwaitCopy(const Payload& data, CallId call, EntryId after);
   // An entry has been applied: ends all that waited for it or for its place.
   void Meet(const Entry& entry, const Answer& answer);
   // A snapshot has replaced all up to `index`.
@@ -81,10 +67,7 @@ class OpenCalls {
   struct Copy {
     Payload data;
     CallId call = 0;
-    Term term = 0;
     EntryId after = {};
-    bool repeated = false;    // The same bytes were sent more than once.
-    bool superseded = false;  // At the last tick already.
   };
   struct Call {
     Reply reply;
@@ -94,7 +77,6 @@ class OpenCalls {
   std::map<CallId, Call> calls_;
   AppliedListener* listener_ = nullptr;
   CallId last_ = 0;
-  CallId sent_through_ = 0;
   std::multimap<Index, Place> places_;
   std::multimap<uint64_t, Copy> copies_;  // By the hash of their data.
 };

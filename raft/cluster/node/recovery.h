@@ -14,6 +14,7 @@
 
 #include "raft/base/error.h"
 #include "raft/cluster/node/applier.h"
+#include "raft/cluster/node/executor.h"
 #include "raft/cluster/node/node_options.h"
 #include "raft/cluster/node/replay.h"
 #include "raft/cluster/state_machine.h"
@@ -39,7 +40,7 @@ struct NewCluster {
   std::vector<Peer> members;
   IdentityMode identity = IdentityMode::kChecked;  // As in NodeOptions.
   // A fresh random number, from which the member's ids are derived.
-  uint64_t random = 0;
+  uint64_t random = ThreadExecutor().Random();
   // Called after the state machine was loaded and before it is saved. A state
   // machine that stores its members replaces them here.
   std::function<void()> reset_members = [] {};

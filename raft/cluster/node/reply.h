@@ -26,17 +26,12 @@ class Reply {
       : done_(std::exchange(other.done_, nullptr)),
         open_(other.open_),
         on_exception_(other.on_exception_),
-        begun_(other.begun_),
-        idempotent_(other.idempotent_) {}
+        begun_(other.begun_) {}
   Reply& operator=(Reply&&) = delete;
   ~Reply() { Fail(Reason::kStopped, "the node has stopped"); }
 
   // From now on what was asked for may happen without this node.
   void SetBegun() { begun_ = true; }
-
-  // What was asked for may be sent again.
-  void SetIdempotent() { idempotent_ = true; }
-  bool idempotent() const { return idempotent_; }
 
   // Hands the duty back to the caller.
   Done Release() {
@@ -62,7 +57,6 @@ class Reply {
   std::atomic<size_t>* open_;
   const OnException* on_exception_;
   bool begun_ = false;
-  bool idempotent_ = false;
 };
 
 }  // namespace raft

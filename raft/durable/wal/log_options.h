@@ -19,7 +19,7 @@ struct LogOptions {
   bool marks = true;
   // The log's own number, of a new log, and of one that has none yet. It must
   // not be one that clients can guess, or their values could pass for records
-  // where a crash has torn others.
+  // where a crash has torn others. 0: a random one.
   uint64_t number = 0;
   // How many bytes of entries are in memory, at most, when a log was opened.
   uint64_t entry_bytes = kUnlimited;

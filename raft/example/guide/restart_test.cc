@@ -64,5 +64,20 @@ TEST(Restart, AHardStateThatACrashLeftBehindIsRepaired) {
   EXPECT_TRUE(raft::RawNode::Create(config, disk).has_value());
 }
 
+// The node cannot know whether the state machine has the kept entries.
+TEST(Restart, EntriesBeforeTheSnapshotNeedAnAppliedIndex) {
+  for (const raft::Index compacted : {0, 1, 3}) {
+    raft::MemoryStorage disk;
+    disk.Append({{{1, 1}, {1, 2}, {1, 3}, {1, 4}}});
+    disk.SetHardState({.term = 1, .commit = 4});
+    disk.CreateSnapshot(3, raft::ConfState{.voters = {1}}, {}).value();
+    if (compacted != 0) disk.Compact(compacted).value();
+    const auto guessed = raft::RawNode::Create({.id = 1}, disk);
+    ASSERT_EQ(guessed.has_value(), compacted == 3);
+    EXPECT_TRUE(guessed || guessed.error().Text().contains("applied to 3"));
+    EXPECT_TRUE(raft::RawNode::Create({.id = 1, .applied = 3}, disk));
+  }
+}
+
 }  // namespace
 }  // namespace guide

@@ -68,9 +68,7 @@ std::string Respond(raft::Node& node, const std::string& request) {
   if (const auto leader = node.WaitForLeader(kDeadlineTicks); !leader) {
     return "refused: " + std::string(leader.error().Text());
   }
-  // Under a leader before version 0.6.0, commands must differ in their bytes.
-  const raft::Payload command(key + " " + std::to_string(amount) + " " +
-                              std::to_string(raft::ThreadExecutor().Random()));
+  const raft::Payload command(key + " " + std::to_string(amount));
   const raft::Answer answer = verb == "add"
                                   ? node.Propose(command, kDeadlineTicks)
                                   : node.Read(key, kDeadlineTicks);

@@ -1,6 +1,18 @@
 #include "harness/backends/node/checks/call_entries.h"
 
+#include "raft/wire/conf_change_codec.h"
+
 namespace harness::node_sim {
+namespace {
+
+// The bytes of the entry's call, which has a change in its second format.
+raft::Payload CalledWith(const raft::Entry& entry) {
+  if (entry.type != raft::EntryType::kConfChange) return entry.data;
+  const auto change = raft::wire::DecodeConfChangeEntry(entry);
+  return change ? raft::Payload(raft::wire::Encode(*change)) : entry.data;
+}
+
+}  // namespace
 
 CallEntries::Counts* CallEntries::Find(std::string_view data) {
   const auto found = counts_.find(data);
@@ -47,7 +59,7 @@ void CallEntries::Check(std::string_view data, const Counts& counts) {
 void CallEntries::Said(raft::NodeId node, const raft::Message& message) {
   if (message.type != raft::MessageType::kProp || message.from != node) return;
   for (const raft::Entry& entry : message.entries) {
-    Counts* const counts = Find(entry.data.view());
+    Counts* const counts = Find(CalledWith(entry).view());
     if (counts == nullptr || ++counts->forwarded <= counts->calls) continue;
     events_.Violate("only_calls_are_applied", "node.forwarded_twice",
                     "node {} forwards {} again without a new call, so one call "
@@ -64,7 +76,7 @@ void CallEntries::HandedOut(const raft::Batch& batch) {
   for (const raft::Entry& entry : batch.entries) {
     if (entry.index <= followed_) continue;
     followed_ = entry.index;
-    Counts* const counts = Find(entry.data.view());
+    Counts* const counts = Find(CalledWith(entry).view());
     if (counts == nullptr) continue;
     ++counts->committed;
     if (entry.type == raft::EntryType::kNormal ||

@@ -171,6 +171,7 @@ void CoreProbe::Stepping(DriverInput input, const raft::Message* message) {
 
 void CoreProbe::BeginCall(const raft::Message& call) {
   if (call.type == raft::MessageType::kProp) {
+    facts_.changes().Stepping(call, core());
     BeginChanges(*run_.world, id_);
     output_.NoteProposed(call.entries);
   } else if (follows_reads_) {
@@ -257,6 +258,7 @@ void CoreProbe::Heard(const raft::Message& message) {
   read_checks_.Heard(message);
   goals_.Heard(message);
   replication_.OnReceived(message);
+  facts_.changes().Stepping(message, core());
   if (!Reopen()) return;
   BeginDelivery(*run_.world, message);
   if (message.type == raft::MessageType::kProp) {

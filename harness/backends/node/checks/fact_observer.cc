@@ -1,6 +1,7 @@
 #include "harness/backends/node/checks/fact_observer.h"
 
 #include "raft/transport/node_messages.h"
+#include "raft/wire/conf_change_codec.h"
 
 namespace harness::node_sim {
 namespace {
@@ -32,6 +33,9 @@ void FactObserver::Observe() {
   if (!leads) return;
   note(Fact::kLeadsWithoutMembership,
        core.tracker().progress().Find(node_) == nullptr);
+  note(Fact::kHasUnreadyPeer,
+       MayHoldAChange() &&
+           changes_.HasUnreadyPeer(core, core.config().election_tick));
   note(Fact::kIsTransferring, core.lead_transferee() != raft::kNone);
   note(Fact::kHasUncommittedBytes, core.uncommitted_size() > 0);
   note(Fact::kHasUnappliedEntries,
@@ -39,6 +43,19 @@ void FactObserver::Observe() {
   note(core.tracker().voters().outgoing.empty() ? Fact::kIsNotJoint
                                                 : Fact::kIsJoint,
        true);
+}
+
+bool FactObserver::MayHoldAChange() const {
+  const uint64_t timeout = driver_->node().core().config().election_tick;
+  return has_new_change_ ||
+         (change_taken_at_ && ticks_ - *change_taken_at_ <= timeout + 1);
+}
+
+void FactObserver::ChangeArrived(const raft::ConfChangeV2& change) {
+  if (!run_.settings.ChecksChanges()) return;
+  run_.facts.Note(node_, Fact::kMayHoldAChange, MayHoldAChange());
+  has_new_change_ = true;
+  changes_.Arrived(change, driver_->node().core());
 }
 
 void FactObserver::ObserveDisk() {
@@ -55,6 +72,11 @@ void FactObserver::Delivered(const raft::Message& message) {
   const raft::Raft& core = driver_->node().core();
   if (message.type == raft::MessageType::kTransferLeader) {
     has_transfer_request_ = true;
+  } else if (message.type == raft::MessageType::kProp) {
+    const raft::Entry& entry = message.entries.front();
+    if (entry.type == raft::EntryType::kNormal) return;
+    const auto change = raft::wire::DecodeConfChangeEntry(entry);
+    if (change) ChangeArrived(*change);
   } else if (const auto receipts = raft::ReceiptsIn(message)) {
     for (const auto& receipt : receipts->appended) {
       facts.Note(node_, Fact::kReceiptWasLate,
@@ -71,6 +93,7 @@ void FactObserver::Delivered(const raft::Message& message) {
 // The loop has run at `observed_at_`, and so has begun any check that was due.
 void FactObserver::NoteIdle() {
   has_transfer_request_ = false;
+  if (std::exchange(has_new_change_, false)) change_taken_at_ = ticks_;
   if (disk_.is_limited()) {
     limited_at_ = executor_.Now();
   } else if (limited_at_ && observed_at_ >= *limited_at_ + kSpaceIsStaleFor) {

@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "harness/backends/node/checks/change_checks.h"
 #include "harness/backends/node/checks/facts.h"
 #include "harness/backends/node/node_disk.h"
 #include "harness/backends/node/run_state.h"
@@ -32,7 +33,12 @@ class FactObserver {
   // Notes the node's state. It precedes each input of the core, and follows
   // each round of the loop.
   void Observe();
-  void CountTick() { ++ticks_; }
+  void CountTick() {
+    ++ticks_;
+    changes_.CountTick();
+  }
+  // A caller or a peer has handed `change` to the node.
+  void ChangeArrived(const raft::ConfChangeV2& change);
   // The node has taken `message` from its transport.
   void Delivered(const raft::Message& message);
   // No worker has a task.
@@ -41,6 +47,7 @@ class FactObserver {
   // The ticks that the core has had.
   uint64_t ticks() const { return ticks_; }
   const Refusals& refusals() const { return refusals_; }
+  ChangeChecks& changes() { return changes_; }
   // By the core's membership. It also works while the process goes down.
   bool KnowsAsVoter(raft::NodeId id) const;
   // True if something since `time` may have made a snapshot fail.
@@ -48,6 +55,7 @@ class FactObserver {
 
  private:
   void ObserveDisk();
+  bool MayHoldAChange() const;
 
   RunState& run_;
   const raft::NodeId node_;
@@ -56,6 +64,9 @@ class FactObserver {
   const raft::Driver* driver_ = nullptr;
   uint64_t ticks_ = 0;
   Refusals refusals_;
+  ChangeChecks changes_{run_, node_};
+  bool has_new_change_ = false;  // The loop may not have taken it yet.
+  std::optional<uint64_t> change_taken_at_;  // At the latest, in ticks.
   // A peer's request may be handled after a later call, which a batch carries
   // ahead.
   bool has_transfer_request_ = false;

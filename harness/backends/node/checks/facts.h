@@ -31,6 +31,8 @@ enum class Fact : uint8_t {
   kTransferRequested,
   kReceiptWasLate,
   kPeerHadOtherTerm,  // One that has refused a proposal.
+  kHasUnreadyPeer,    // See ChangeChecks::HasUnreadyPeer.
+  kMayHoldAChange,    // Another one has arrived within an election timeout.
   kCount,
 };
 

@@ -19,6 +19,9 @@ class Evidence : public FailedCall {
 
   bool Is(Kind kind) const { return call.kind == kind; }
   bool IsProposal() const { return Is(Kind::kCommand) || Is(Kind::kChange); }
+  bool IsCheckedChange() const {
+    return Is(Kind::kChange) && run.settings.ChecksChanges();
+  }
   raft::Config ConfigOf(raft::NodeId id) const {
     return CoreConfigOf(run.settings.setup.Of(id), id);
   }
@@ -52,6 +55,7 @@ bool HasNoLeader(const Evidence& e) {
     return e.Here(Fact::kKnowsNoLeader) || e.Here(Fact::kLeaderChanged);
   if (!e.IsProposal()) return false;
   return e.Here(Fact::kKnowsNoLeader) ||
+         (e.IsCheckedChange() && e.Here(Fact::kLeaderChanged)) ||
          (e.Here(Fact::kDoesNotLead) &&
           e.ConfigOf(e.node).disable_proposal_forwarding) ||
          e.AtRefusingPeer([&](raft::NodeId peer) {
@@ -72,7 +76,8 @@ bool IsBusy(const Evidence& e) {
            e.At(id, Fact::kLeadsWithoutMembership) ||
            (e.At(id, Fact::kHasUncommittedBytes) && limit != 0 &&
             limit != raft::kUnlimited) ||
-           (e.Is(Kind::kChange) && e.At(id, Fact::kHasUnappliedEntries));
+           (e.Is(Kind::kChange) && (e.At(id, Fact::kHasUnappliedEntries) ||
+                                    e.At(id, Fact::kMayHoldAChange)));
   });
 }
 
@@ -82,6 +87,18 @@ bool WasNotMade(const Evidence& e) {
   const Committed* const committed = e.run.oracle.EntryAt(e.answer.place);
   return committed != nullptr && committed->change &&
          !committed->change->made && committed->proposed == e.call.change;
+}
+
+// A voter that is not a member yet cannot have responded.
+bool MayBeUnsafe(const Evidence& e) {
+  const auto& changes = e.call.change.changes;
+  const bool may_add_strangers =
+      changes.size() > 1 &&
+      std::ranges::count(changes, raft::ConfChangeType::kAddNode,
+                         &raft::ConfChangeSingle::type) > 0;
+  return e.IsCheckedChange() && e.AtDecidingNode([&](raft::NodeId id) {
+    return may_add_strangers || e.At(id, Fact::kHasUnreadyPeer);
+  });
 }
 
 bool IsInvalid(const Evidence& e) {
@@ -94,9 +111,14 @@ bool IsInvalid(const Evidence& e) {
   }
   if (e.entry_bytes > e.run.settings.command_bytes_max) return true;
   if (!e.Is(Kind::kChange)) return false;
+  if (e.run.settings.old_changes != 0 &&
+      (e.call.change.changes.size() != 1 ||
+       e.call.change.transition != raft::ConfChangeTransition::kAuto)) {
+    return true;
+  }
   const Fact misfit =
       e.call.change.changes.empty() ? Fact::kIsNotJoint : Fact::kIsJoint;
-  return WasNotMade(e) ||
+  return WasNotMade(e) || MayBeUnsafe(e) ||
          e.AtDecidingNode([&](raft::NodeId id) { return e.At(id, misfit); });
 }
 
@@ -171,8 +193,8 @@ Cause CauseOf(Reason reason) {
               "progress"};
     case Reason::kRejected:
       return {"kRejected", IsInvalid, false,
-              "the request is invalid, the state machine refuses it, or a "
-              "fault prevents it"};
+              "the request is invalid or unsafe, the state machine refuses it, "
+              "or a fault prevents it"};
     case Reason::kDeadline:
       return {"kDeadline", IsOverdue, true,
               "its time has passed, or the leader has given up its transfer"};

@@ -197,7 +197,7 @@ void NodeGoals::Received(const Packet& packet, bool has_unfinished_snapshot) {
   if (message.type == kSnap && has_unfinished_snapshot) {
     run_.events.Reach(Milestone::kSnapshotsOverlapped);
   } else if (message.type == kProp && packet.arrived &&
-             !run_.settings.IsOlderLeader(node_)) {
+             run_.settings.old_changes == 0) {
     run_.events.Reach(Milestone::kProposalDuplicated);
   } else if (message.type == kReadIndexResp && !packet.arrived &&
              member().up()) {

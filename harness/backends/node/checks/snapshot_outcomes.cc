@@ -11,10 +11,9 @@ namespace harness::node_sim {
 
 void SnapshotOutcomes::CheckIdle() {
   const bool is_excused =
-      run_.settings.demands_success == 0 ||
       observer_.ExcusesSnapshot(std::exchange(idle_at_, run_.facts.Advance()));
   if (is_excused) excused_ = machine_.snapshot_position();
-  if (run_.settings.demands_success != 0) CheckFailures(is_excused);
+  CheckFailures(is_excused);
   if (std::exchange(position_, machine_.position()) != machine_.position())
     CheckNoneIsDue();
 }

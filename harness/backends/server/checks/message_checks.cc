@@ -84,6 +84,7 @@ class MessageChecks::Tap final : public raft::PeerTransport, raft::Receiver {
   std::optional<uint64_t> BulkBytesFrom(NodeId id) const override {
     return inner_.BulkBytesFrom(id);
   }
+  bool CanDial(NodeId id) const override { return inner_.CanDial(id); }
 
  private:
   raft::Result<void> Deliver(raft::Message&& message) override {

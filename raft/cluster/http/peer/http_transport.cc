@@ -200,7 +200,9 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
                   .options = state.options_,
                   .receiver = receiver,
                   .on_bulk =
-                      std::bind_front(&Members::AddBulkBytes, &state.members_)},
+                      std::bind_front(&Members::AddBulkBytes, &state.members_),
+                  .on_dialed =
+                      std::bind_front(&Members::SetDialed, &state.members_)},
           decoding(state.loop_.network() == nullptr
                        ? Loop()
                        : Loop(*state.loop_.network())),
@@ -314,6 +316,10 @@ std::optional<uint64_t> HttpTransport::CarryIdentity(IdentityGate& gate) {
 TransportLimits HttpTransport::limits() const { return state_->limits(); }
 std::optional<uint64_t> HttpTransport::BulkBytesFrom(NodeId id) const {
   return state_->members().BulkBytesFrom(id);
+}
+
+bool HttpTransport::CanDial(NodeId id) const {
+  return state_->members().IsDialed(id);
 }
 
 uint64_t HttpTransport::checksum_mismatches() const {

@@ -47,6 +47,7 @@ class HttpTransport : public PeerTransport {
   std::optional<uint64_t> CarryIdentity(IdentityGate& gate) override;
   TransportLimits limits() const override;
   std::optional<uint64_t> BulkBytesFrom(NodeId id) const override;
+  bool CanDial(NodeId id) const override;
 
   // Where it listens. REQUIRES: it has started.
   uint16_t port() const;

@@ -35,12 +35,16 @@ class Members {
   // The count of PeerTransport::BulkBytesFrom. It is 0 for an unknown node.
   void AddBulkBytes(NodeId id, uint64_t bytes);
   uint64_t BulkBytesFrom(NodeId id) const;
+  // The result of PeerTransport::CanDial. It is false for an unknown node.
+  void SetDialed(NodeId id, bool dialed);
+  bool IsDialed(NodeId id) const;
 
  private:
   struct Member {
     std::string address;
     std::shared_ptr<Outbox> outbox;  // Null: removed.
     uint64_t bulk_bytes = 0;
+    bool dialed = false;
   };
   const OutboxLimits limits_;
   mutable std::mutex mutex_;

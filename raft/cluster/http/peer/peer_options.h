@@ -56,6 +56,8 @@ struct PeerContext {
   bool removal_told = false;
   // Receives the bytes that PeerTransport::BulkBytesFrom counts.
   std::function<void(NodeId, size_t)> on_bulk = [](NodeId, size_t) {};
+  // Receives the changes of PeerTransport::CanDial.
+  std::function<void(NodeId, bool)> on_dialed = [](NodeId, bool) {};
 
   // Tells the receiver once.
   void TellRemoved() {

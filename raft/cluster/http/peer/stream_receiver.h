@@ -32,6 +32,7 @@ class StreamReceiver {
 
  private:
   void Dial();
+  void SetHears(bool hears);
   Result<void> Look(const Response& head);
   Client::OnBytes Reader();
   // Calls `read` with the bytes that are verified.

@@ -2,7 +2,8 @@
 //
 // Equal bytes may belong to different calls, so only the leader's receipt names
 // a call's entry. An entry can be applied before its receipt arrives; its
-// result is then kept. Leaders before version 0.6.0 send no receipts.
+// result is then kept. Only beside members of etcd, which send no receipts, an
+// entry is matched by its bytes.
 #pragma once
 
 #include <cstddef>
@@ -32,6 +33,7 @@ class ForwardedCalls final : public AppliedListener {
     bool repeated = false;  // An earlier attempt may have taken effect.
     Term term = 0;          // Whose leader it was sent to.
     EntryId after = {};     // Its entry has a higher term, or else index.
+    bool by_bytes = false;  // It gets no receipt.
   };
 
   // `calls` outlives it. It keeps results of `result_bytes_max`, and at
@@ -43,9 +45,8 @@ class ForwardedCalls final : public AppliedListener {
   uint64_t Add(Attempt attempt);
   void OnReceipt(uint64_t number, Index index);
   void OnRefusal(uint64_t number, const Answer& refusal);
-  // The leader of `term` sends no receipts, so its entries are matched by
-  // bytes.
-  void ExpectNoReceipts(Term term);
+  // Ends the calls that wait for a receipt from the leader of `term`.
+  void FailWithoutReceipt(Term term, const std::string& why);
 
   void OnApplied(const Entry& entry, const Answer& answer) override;
   void OnSnapshot(Index index) override;
@@ -84,7 +85,6 @@ class ForwardedCalls final : public AppliedListener {
 
   void StopAwaitingReceipt(Waiting& waiting);
   bool MayBeApplied(const Waiting& waiting) const;
-  void MatchByBytes(const Attempt& attempt);
   // `answer` is that of the entry at the receipt's index, or null if it is
   // gone.
   void Finish(uint64_t number, const Answer* answer);
@@ -94,7 +94,6 @@ class ForwardedCalls final : public AppliedListener {
   OpenCalls& calls_;
   const uint64_t result_bytes_max_;
   uint64_t last_number_ = 0;
-  Term term_without_receipts_ = 0;
   Index applied_ = 0;
   std::map<uint64_t, Waiting> waiting_;  // By number.
   std::map<Payload, Equal, ByBytes> without_receipt_;

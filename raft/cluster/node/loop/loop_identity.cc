@@ -45,7 +45,8 @@ bool Loop::ShowsLostData(const Message& message) {
 void Loop::SaveIdentity() {
   identity_.SetUnused(core().log().LastEntryId().term <= 1);
   const std::string stop_reason = identity_.StopReason();
-  if (std::optional<std::string> bytes = identity_.TakeUnsaved()) {
+  if (std::optional<std::string> bytes = identity_.TakeUnsaved();
+      bytes && log_.keeps_identity()) {
     const Result<void> saved = log_.SaveIdentity(*std::move(bytes));
     if (!saved) Halt(saved.error());
   }

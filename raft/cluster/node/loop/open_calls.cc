@@ -1,6 +1,5 @@
 #include "raft/cluster/node/open_calls.h"
 
-#include <iterator>
 #include <utility>
 
 #include "raft/base/check.h"
@@ -29,10 +28,8 @@ void OpenCalls::Expire(uint64_t now) {
     ++it;
     if (over) Fail(call, Reason::kDeadline, "the request timed out");
   }
-  // AwaitCopy must still find the bytes that have not left yet.
-  std::erase_if(copies_, [this](const auto& copy) {
-    return !Has(copy.second.call) && copy.second.call <= sent_through_;
-  });
+  std::erase_if(copies_,
+                [this](const auto& copy) { return !Has(copy.second.call); });
   std::erase_if(places_,
                 [this](const auto& place) { return !Has(place.second.call); });
 }
@@ -50,44 +47,11 @@ void OpenCalls::AwaitAt(EntryId place, CallId call) {
   places_.emplace(place.index, Place{place.term, call});
 }
 
-void OpenCalls::AwaitCopy(const Payload& data, CallId call, Term term,
-                          EntryId after) {
+void OpenCalls::AwaitCopy(const Payload& data, CallId call, EntryId after) {
   RAFT_CHECK(Has(call) && !data.empty(),
              "request {} cannot wait for a command of {} bytes", call,
              data.size());
-  const auto added =
-      copies_.emplace(data.Hash(), Copy{data, call, term, after});
-  if (added == copies_.begin()) return;
-  const auto before = std::prev(added);
-  if (before->first != added->first) return;
-  before->second.repeated = true;
-  added->second.repeated = true;
-}
-
-void OpenCalls::RefuseCopy(uint64_t hash, CallId newest, Reason reason,
-                           const std::string& detail) {
-  const auto found = copies_.lower_bound(hash);
-  if (found == copies_.end() || found->first != hash) return;
-  const Copy& copy = found->second;
-  // The refusal of one attempt says nothing about another.
-  if (copy.repeated || copy.call > newest) return;
-  const CallId call = copy.call;
-  copies_.erase(found);
-  Give(call, Refused(reason, detail));
-}
-
-void OpenCalls::EndSupersededCopies(
-    Term applied_term, const std::function<Term(const Payload&)>& resend) {
-  for (auto& [hash, copy] : copies_) {
-    if (copy.term >= applied_term || !Has(copy.call)) continue;
-    if (calls_.at(copy.call).reply.idempotent()) {
-      copy.repeated = true;
-      copy.term = resend(copy.data);
-    } else if (std::exchange(copy.superseded, true)) {
-      Fail(copy.call, Reason::kOvertaken,
-           "the leader changed after the request was forwarded");
-    }
-  }
+  copies_.emplace(data.Hash(), Copy{data, call, after});
 }
 
 void OpenCalls::Meet(const Entry& entry, const Answer& answer) {

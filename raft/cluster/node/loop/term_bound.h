@@ -13,15 +13,13 @@ namespace raft {
 
 // True if a member without a bound should get one.
 inline bool WantsTermBound(const NodeOptions& options, const LogStore& log) {
-  return options.term_bound_step && log.keeps_identity() &&
-         options.identity != IdentityMode::kOff;
+  return log.keeps_identity() && options.identity != IdentityMode::kOff;
 }
 
 // The bound for a member that has reached `term`.
 inline Term TermBoundFor(Term term, const NodeOptions& options) {
   return std::max<Term>(
-      term + std::min(options.term_bound_step.value_or(0), kUnlimited - term),
-      1);
+      term + std::min(options.term_bound_step, kUnlimited - term), 1);
 }
 
 // Belongs to the node's loop.

@@ -28,11 +28,7 @@ NodeOptions TestOptions(NodeId id, size_t founders) {
   NodeOptions options;
   options.config.id = id;
   options.config.election_tick = kElection;
-  options.config.heartbeat_tick = 1;
-  options.config.max_size_per_message = 1 << 20;
   options.config.max_inflight_messages = 64;
-  options.config.pre_vote = true;
-  options.config.check_quorum = true;
   options.config.disable_proposal_forwarding = true;
   options.config.jitter_seed = 7;
   options.tick = std::chrono::milliseconds(0);
@@ -60,6 +56,7 @@ void TestCluster::Start(NodeId id, bool founds) {
   NodeOptions options = TestOptions(id, founds ? founders_ : 0);
   // Ticks pass as fast as they can, so any real disk would seem stalled.
   options.yields_when_sick = make_log_ == nullptr;
+  options.identity = IdentityMode::kOff;  // TestNetwork carries no ids.
   adapt_(options);
   member.machine = std::make_unique<ListMachine>();
   member.transport = network_.Connect(id);

@@ -77,6 +77,7 @@ struct SteppedCluster::Member final : Executor, PeerTransport {
   }
   void RemoveMember(NodeId /*id*/) override {}
   void Stop() override {}
+  bool CanDial(NodeId id) const override { return id != cluster.undialed; }
 
   SteppedCluster& cluster;
   std::map<std::string, SteppedQueue*> queues;
@@ -114,6 +115,7 @@ void SteppedCluster::Start(NodeId id, MemoryStorage stored) {
   Member& member = *(members_[id] = std::make_unique<Member>(*this));
   NodeOptions options = TestOptions(id, 3);
   options.config = Config::Recommended(id);
+  options.identity = IdentityMode::kOff;
   options.executor = &member;
   adapt_(options, member.machine);
   auto log = std::make_unique<SlowLog>(std::move(stored), member.disk);
@@ -181,9 +183,10 @@ Ticket SteppedCluster::Propose(NodeId id, std::string_view command) {
   return ticket;
 }
 
-Ticket SteppedCluster::Change(NodeId id, const ConfChangeV2& change) {
+Ticket SteppedCluster::Change(NodeId id, const ConfChangeV2& change,
+                              ChangeWaivers waivers) {
   Ticket ticket;
-  node(id).Change(change, kDeadlineTicks, ticket.TakeDone());
+  node(id).Change(change, kDeadlineTicks, ticket.TakeDone(), waivers);
   Run();
   return ticket;
 }

@@ -39,6 +39,7 @@ class IndexedListMachine final : public ListMachine {
   std::optional<Index> DurableIndex() override {
     return on_disk ? std::optional(index_) : std::nullopt;
   }
+  Result<void> FlushState() override { return {}; }
 
   std::optional<StateDigest> CurrentStateDigest() override {
     if (!digest_scheme) return std::nullopt;
@@ -80,13 +81,15 @@ class SteppedCluster {
   void Tick(uint64_t ticks = 1);
   void Deliver(const std::vector<Message>& messages);
   Ticket Propose(NodeId id, std::string_view command);
-  Ticket Change(NodeId id, const ConfChangeV2& change);
+  Ticket Change(NodeId id, const ConfChangeV2& change,
+                ChangeWaivers waivers = {});
   Ticket Transfer(NodeId id, NodeId to);
 
   // Sees each message that is sent, and may change it. If it returns false, the
   // message goes to `kept`.
   std::function<bool(Message&)> passes = [](Message&) { return true; };
   std::vector<Message> kept;
+  NodeId undialed = kNone;  // See PeerTransport::CanDial.
 
  private:
   struct Member;

@@ -58,6 +58,7 @@ TEST(Destruction, TheLoopOutlivesTheLog) {
   const auto transport = network.Connect(1);
   ListMachine machine;
   NodeOptions options = TestOptions(1, 1);
+  options.identity = IdentityMode::kOff;
   options.executor = &watch;
   auto node = Node::Start(options, std::make_unique<LogThatNeedsTheLoop>(watch),
                           *transport, machine);

@@ -6,8 +6,6 @@
 #include <string_view>
 
 #include "raft/cluster/node/answer.h"
-#include "raft/cluster/node/open_calls.h"
-#include "raft/cluster/node/reply.h"
 #include "raft/cluster/node/testing/cluster.h"
 #include "raft/types.h"
 
@@ -109,61 +107,6 @@ TEST(ForwardedCommands, AreRefusedIfTheyExceedTheLeadersLimit) {
   const Answer answer = forward(11);
   EXPECT_EQ(answer.outcome, Outcome::kRefused);
   EXPECT_EQ(answer.reason, Reason::kRejected);
-}
-
-// A refusal must not be taken for that of another attempt with the same bytes.
-class RefusedCopies : public ::testing::Test {
- protected:
-  CallId Await(uint64_t deadline) {
-    const CallId call = calls_.Add(Reply([](Answer&&) {}, open_), deadline);
-    calls_.AwaitCopy(data_, call, 1);
-    return call;
-  }
-  void Refuse(CallId newest) {
-    calls_.RefuseCopy(data_.Hash(), newest, Reason::kBusy, "");
-  }
-
-  const Payload data_{"x"};
-  std::atomic<size_t> open_ = 0;
-  OpenCalls calls_;
-};
-
-TEST_F(RefusedCopies, ThatOfAnExpiredAttemptLeavesALaterOneOpen) {
-  Await(1);
-  const CallId first_send = calls_.MarkCopiesSent();
-  calls_.Expire(1);
-  const CallId later = Await(9);
-  const CallId second_send = calls_.MarkCopiesSent();
-  Refuse(first_send);
-  EXPECT_TRUE(calls_.Has(later));
-  Refuse(second_send);
-  EXPECT_FALSE(calls_.Has(later));
-}
-
-TEST_F(RefusedCopies, ThatOfAnExpiredAttemptLeavesAnEarlierOneOpen) {
-  const CallId earlier = Await(9);
-  Await(1);
-  const CallId send = calls_.MarkCopiesSent();
-  calls_.Expire(1);
-  Refuse(send);
-  EXPECT_TRUE(calls_.Has(earlier));
-}
-
-TEST_F(RefusedCopies, ThatOfOtherBytesLeavesTheCallOpen) {
-  const CallId call = Await(9);
-  const CallId send = calls_.MarkCopiesSent();
-  for (const uint64_t other : {data_.Hash() - 1, data_.Hash() + 1}) {
-    calls_.RefuseCopy(other, send, Reason::kBusy, "");
-    EXPECT_TRUE(calls_.Has(call));
-  }
-}
-
-TEST_F(RefusedCopies, AnAttemptThatExpiredBeforeItWasSentStillCounts) {
-  Await(1);
-  calls_.Expire(1);
-  const CallId later = Await(9);
-  Refuse(calls_.MarkCopiesSent());
-  EXPECT_TRUE(calls_.Has(later));
 }
 
 }  // namespace

@@ -59,9 +59,6 @@ class FilteredLine : public Exchange::Line {
     node_ = &receiver;
     return Line::Start(receiver);
   }
-  std::optional<uint64_t> CarryIdentity(IdentityGate& gate) override {
-    return carries_ids ? Line::CarryIdentity(gate) : std::nullopt;
-  }
   void Send(Message&& message) override {
     if (filter(message)) return Line::Send(std::move(message));
     if (message.type == MessageType::kSnap) {
@@ -112,6 +109,7 @@ class LargeSnapshots : public testing::Test {
     adapt(member);
     NodeOptions options = TestOptions(id, id == 1 ? 1 : 0);
     options.tick = std::chrono::milliseconds(2);
+    if (!member.line.carries_ids) options.identity = IdentityMode::kOff;
     options.snapshot_every = 1;
     options.log_kept = options.log_kept_max = 0;
     options.snapshot_bytes_max = whole_bytes_max_;

@@ -105,6 +105,11 @@ TEST(Membership, ChangesInTheOldFormAreOfOneNode) {
   Ticket ticket;
   cluster.node(leader).Change(two, 50, ticket.TakeDone());
   EXPECT_EQ(cluster.Wait(ticket).reason, Reason::kRejected);
+  ConfChangeV2 joint = ChangeOf(ConfChangeType::kRemoveNode, 4);
+  joint.transition = ConfChangeTransition::kJointExplicit;
+  Ticket second;
+  cluster.node(leader).Change(joint, 50, second.TakeDone());
+  EXPECT_EQ(cluster.Wait(second).reason, Reason::kRejected);
 }
 
 TEST(Membership, AHandoverCompletesWhenTheOtherLeads) {

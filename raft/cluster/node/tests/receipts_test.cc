@@ -22,7 +22,7 @@ bool IsNoProposal(Message& message) {
 }
 
 // Hides from the leader and its followers what release 0.5.0 lacks.
-bool AsWithAnOlderLeader(Message& message) {
+bool AsWithoutReceipts(Message& message) {
   if (message.type == MessageType::kProp) message.log_term = 0;
   if (message.type == MessageType::kHeartbeat) message.reject_hint = 0;
   return true;
@@ -88,9 +88,10 @@ TEST(Receipts, OnlyTheNewestResultsAreKeptBeyondTheLimit) {
 }
 
 TEST(Receipts, NeitherAnEntryNorAReceiptOfAnEarlierRunAnswersACall) {
-  for (const auto before_the_call : {IsNoReceipt, AsWithAnOlderLeader}) {
-    SteppedCluster cluster;
-    cluster.passes = before_the_call;
+  for (const bool by_bytes : {false, true}) {
+    SteppedCluster cluster(
+        [&](NodeOptions& options, auto&) { options.old_changes = by_bytes; });
+    cluster.passes = IsNoReceipt;
     cluster.Propose(2, "x");
     const std::vector<Message> receipts = cluster.kept;
     cluster.Restart(2);
@@ -106,14 +107,33 @@ TEST(Receipts, NeitherAnEntryNorAReceiptOfAnEarlierRunAnswersACall) {
   }
 }
 
-TEST(Receipts, AnOlderLeaderIsRecognizedByItsHeartbeat) {
+TEST(Receipts, WithoutThemACallIsUnknownAndTheComplaintNamesTheUpgrade) {
   SteppedCluster cluster;
-  cluster.passes = AsWithAnOlderLeader;
-  cluster.Transfer(1, 3);
-  const Ticket early = cluster.Propose(2, "x");
+  cluster.passes = AsWithoutReceipts;
+  Ticket idempotent;
+  cluster.node(3).ProposeIdempotent(Payload("x"), 50, idempotent.TakeDone());
+  const Ticket call = cluster.Propose(2, "x");
   cluster.Tick();
-  EXPECT_EQ(early.answer().value, "1");
+  for (const Ticket& one : {call, idempotent}) {
+    ASSERT_EQ(one.times(), 1U);
+    EXPECT_EQ(one.answer().outcome, Outcome::kUnknown);
+  }
+  EXPECT_TRUE(cluster.At(2).complaint.contains("upgrade it to 0.6.0"));
+
+  cluster.Isolate(kNone);
+  cluster.Transfer(1, 3);
+  cluster.Tick();
+  EXPECT_EQ(cluster.At(2).complaint, "");
+  EXPECT_EQ(cluster.Propose(2, "x").answer().value, "3");
+}
+
+TEST(Receipts, BesideEtcdACallIsMatchedByItsBytes) {
+  SteppedCluster cluster(
+      [](NodeOptions& options, auto&) { options.old_changes = true; });
+  cluster.Tick();
+  EXPECT_EQ(cluster.Propose(2, "x").answer().value, "1");
   EXPECT_EQ(cluster.Propose(2, "x").answer().value, "2");
+  EXPECT_EQ(cluster.At(2).complaint, "");
 }
 
 TEST(Receipts, AChangeThatBecameAnEmptyEntryIsRefused) {

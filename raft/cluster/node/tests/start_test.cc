@@ -40,7 +40,13 @@ class LateTransport : public PeerTransport {
   }
   void RemoveMember(NodeId) override { EXPECT_TRUE(started_); }
   void Stop() override {}
+  std::optional<uint64_t> CarryIdentity(IdentityGate& carried) override {
+    gate = &carried;
+    return cluster;
+  }
 
+  std::optional<uint64_t> cluster = 0;
+  IdentityGate* gate = nullptr;
   std::atomic<int> members = 0;
 
  private:
@@ -95,21 +101,79 @@ TEST(Start, NorOfThoseInASnapshot) {
   ExpectToMeet(2, std::make_unique<MemoryLog>(std::move(storage)));
 }
 
+// It claims to be durable, and has none of the functions for an identity.
+struct DurableLog : MemoryLog {
+  bool is_volatile() const override { return false; }
+};
+struct LogThatClaimsAnIdentity : DurableLog {
+  bool keeps_identity() const override { return true; }
+};
+struct LogThatOnlyLoadsAnIdentity : LogThatClaimsAnIdentity {
+  std::optional<std::string> identity() const override { return ""; }
+};
+struct LogWithAnIdentity : LogThatOnlyLoadsAnIdentity {
+  explicit LogWithAnIdentity(int& counter) : saves(counter) {}
+  Result<void> SaveIdentity(std::string /*bytes*/) override {
+    ++saves;
+    return {};
+  }
+  int& saves;
+};
+
+std::string RefusalOfStart(std::unique_ptr<LogStore> log,
+                           PeerTransport& transport,
+                           IdentityMode mode = IdentityMode::kChecked) {
+  NodeOptions options = TestOptions(1, 3);
+  options.identity = mode;
+  ListMachine machine;
+  const auto node = Node::Start(options, std::move(log), transport, machine);
+  return node ? "" : std::string(node.error().Text());
+}
+
 TEST(Start, TheFirstPeerLearnsThatTheLogIsUnused) {
   struct Transport : LateTransport {
-    std::optional<uint64_t> CarryIdentity(IdentityGate& gate) override {
-      log = gate.IdentityFor(2).log;
-      return 0;
+    Result<void> Start(Receiver& receiver) override {
+      log = gate->IdentityFor(2).log;
+      return LateTransport::Start(receiver);
     }
     LogUse log = LogUse::kUnknown;
   } transport;
-  struct Log : MemoryLog {
-    bool keeps_identity() const override { return true; }
-  };
-  ListMachine machine;
-  ASSERT_TRUE(Node::Start(TestOptions(1, 3), std::make_unique<Log>(), transport,
-                          machine));
+  int saves = 0;
+  EXPECT_EQ(
+      RefusalOfStart(std::make_unique<LogWithAnIdentity>(saves), transport), "");
   EXPECT_EQ(transport.log, LogUse::kUnused);
+}
+
+TEST(Start, NeedsATransportWithIdsUnlessTheyAreOff) {
+  LateTransport transport;
+  transport.cluster.reset();
+  int saves = 0;
+  for (const IdentityMode mode :
+       {IdentityMode::kChecked, IdentityMode::kDerivedClusterId,
+        IdentityMode::kExplicitClusterId}) {
+    EXPECT_TRUE(RefusalOfStart(std::make_unique<LogWithAnIdentity>(saves),
+                               transport, mode)
+                    .contains("implement CarryIdentity"));
+  }
+  EXPECT_EQ(saves, 0);
+  EXPECT_EQ(RefusalOfStart(std::make_unique<MemoryLog>(), transport,
+                           IdentityMode::kOff),
+            "");
+}
+
+TEST(Start, NeedsADurableLogWithIdsUnlessTheyAreOff) {
+  LateTransport transport;
+  EXPECT_TRUE(RefusalOfStart(std::make_unique<DurableLog>(), transport)
+                  .contains("implement keeps_identity"));
+  EXPECT_TRUE(
+      RefusalOfStart(std::make_unique<LogThatClaimsAnIdentity>(), transport)
+          .contains("must implement identity"));
+  EXPECT_TRUE(
+      RefusalOfStart(std::make_unique<LogThatOnlyLoadsAnIdentity>(), transport)
+          .contains("must implement SaveIdentity"));
+  EXPECT_EQ(RefusalOfStart(std::make_unique<DurableLog>(), transport,
+                           IdentityMode::kOff),
+            "");
 }
 
 }  // namespace

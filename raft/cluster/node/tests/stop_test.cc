@@ -35,6 +35,7 @@ struct Single {
     options.tick = std::chrono::milliseconds(1);
     options.config.election_tick = 3;
     options.snapshot_every = 3;
+    options.identity = IdentityMode::kOff;
   }
   void Start() {
     transport = network.Connect(1);

@@ -27,7 +27,7 @@ class MissedRemoval
   void Change(ConfChangeType type, NodeId id) {
     Ticket ticket;
     cluster.node(kAhead).Change(ChangeOf(type, id), kUnlimited,
-                                ticket.TakeDone());
+                                ticket.TakeDone(), {.may_lose_quorum = true});
     ASSERT_EQ(cluster.Wait(ticket).outcome, Outcome::kApplied);
   }
 

@@ -51,6 +51,9 @@ class Peers : public raft::PeerTransport, public Roster {
   std::optional<uint64_t> BulkBytesFrom(raft::NodeId id) const override {
     return transport_.BulkBytesFrom(id);
   }
+  bool CanDial(raft::NodeId id) const override {
+    return transport_.CanDial(id);
+  }
 
   void Joined(raft::NodeId id, const std::string& address) override;
   void Left(raft::NodeId id) override;

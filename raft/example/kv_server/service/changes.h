@@ -10,13 +10,10 @@
 namespace kv {
 
 // The answer to a call that adds, promotes, updates or removes, if it is to go
-// no further: it names the wrong member or address, or too few of those who are
-// reached would be left to commit anything. A single member may always take in
-// a second. `compatible`: who was removed is not remembered.
-// A learner is promoted only if it has the entries up to `committed`.
+// no further: it names the wrong member or address. `compatible`: who was
+// removed is not remembered. raft::Node::Change checks the quorum.
 std::optional<raft::http::Response> AnswerAtOnce(const Call& call,
                                                  const Report& report,
-                                                 bool compatible,
-                                                 raft::Index committed = 0);
+                                                 bool compatible);
 
 }  // namespace kv

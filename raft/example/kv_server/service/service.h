@@ -121,6 +121,7 @@ class Service : public raft::http::Handler {
 
   void Weigh(Wish wish);
   void Decide(Wish wish, Members members);
+  void ProposeChange(const Wish& wish, const Report& report);
   void WeighAgain();
   void Show(Call::Kind kind, AnswerPtr answer);
   void Health(Call::Kind kind, AnswerPtr answer);

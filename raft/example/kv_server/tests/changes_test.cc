@@ -41,26 +41,9 @@ Call Forced(Call call) {
   return call;
 }
 
-TEST(Changes, TheQuorumIsNotTakenAway) {
+TEST(Changes, TheLastVoterStays) {
   EXPECT_EQ(StatusOf(Remove(2)), kProposed);
-  EXPECT_EQ(StatusOf(Remove(3), 3, 2), kProposed);
-  EXPECT_EQ(StatusOf(Remove(2), 3, 2), 409u);
-  EXPECT_EQ(StatusOf(Remove(4), 5, 3), kProposed);
-  EXPECT_EQ(StatusOf(Remove(2), 5, 3), 409u);
   EXPECT_EQ(StatusOf(Remove(1), 1), 409u);
-  EXPECT_EQ(StatusOf(Add(7, "7"), 1), kProposed);
-  EXPECT_EQ(StatusOf(Add(7, "7")), kProposed);
-  EXPECT_EQ(StatusOf(Add(7, "7"), 3, 2), 409u);
-  EXPECT_EQ(StatusOf(Add(7, "7", true), 3, 2), kProposed);
-  EXPECT_EQ(StatusOf(Add(7, "7"), 4, 3), kProposed);
-  EXPECT_EQ(StatusOf(Forced(Promote(8))), kProposed);
-  EXPECT_EQ(StatusOf(Forced(Promote(8)), 1), 409u);
-}
-
-TEST(Changes, ALearnerThatIsBehindGetsNoVoteByEitherRoute) {
-  EXPECT_EQ(StatusOf(Promote(8)), 409u);
-  EXPECT_EQ(StatusOf(Add(8, "8")), 409u);
-  EXPECT_EQ(StatusOf(Add(8, "8", true)), kProposed);
 }
 
 TEST(Changes, AnUpdateRisksNeitherTheQuorumNorAnotherMembersAddress) {
