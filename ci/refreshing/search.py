@@ -40,7 +40,8 @@ class Search:
         """Yields failing runs, in turns on the trace's cluster and with `options`."""
         choices = [["--set=drive=server"] if is_of_servers(trace) else settings_of(trace)]
         if options is not None:
-            choices.append([*options, *["--set=drive=node"] * is_of_the_node(trace)])
+            needs_drive = is_of_the_node(trace) and "drive=" not in " ".join(options)
+            choices.append([*options, *["--set=drive=node"] * needs_drive])
         for number, choice in enumerate(itertools.cycle(choices)):
             if cpu_seconds() >= self.end:
                 return
