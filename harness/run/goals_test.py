@@ -105,6 +105,7 @@ FAULT_GOALS = {
     "obsolete damage survived",
     "digests compared",
     "snapshot too large",
+    "unsafe change refused",
 }
 # All of the node's own mechanisms are busy.
 BUSY_NODE = (
@@ -112,7 +113,8 @@ BUSY_NODE = (
     "election_tick=3 max_skew=0 lease_reads=0 unlimited=all round_tasks=all "
     "messages_max=4096 calls_max=8192 deadline_ticks=100 workload=kv_server "
     "no_proposal_forwarding=none snapshot_every=1 log_kept=0 log_kept_max=0 "
-    "snapshot_chunk_bytes=40 identity=checked idempotent=1 batch_delay=1"
+    "snapshot_chunk_bytes=40 identity=checked idempotent=1 batch_delay=1 "
+    "old_changes=0"
 )
 # Node 2 asks for votes with an entry that it then loses in a crash.
 VOTE_FOR_A_LOST_LOG = """
@@ -255,7 +257,7 @@ class GoalsTest(unittest.TestCase):
             ("identity=off", CHUNK_GOALS | {"ids published"}),
             ("batch_delay=0 burst=20", {"proposals batched"}),
             ("idempotent=0 callback_retries=5", {"proposal forwarded again"}),
-            ("preemption=0 other_calls=0 demands_success=0", CALL_GOALS),
+            ("preemption=0", {"task interrupted"}),
             ("no_proposal_forwarding=all", {"proposal forwarded"}),
             ("workload=eviction", {"repeated command applied once"}),
             ("pre_vote=none", {"pre-vote granted", "pre-vote refused"}),
@@ -281,7 +283,7 @@ class GoalsTest(unittest.TestCase):
         self.assertEqual(required("nodes=3"), set())
 
     def test_starting_a_node_is_no_membership_change(self):
-        report = self.report("--runs=5 --steps=1 drive=node cold_start=1 demands_success=0")
+        report = self.report("--runs=5 --steps=1 --no-settle drive=node cold_start=1")
         self.assertIn("membership entry applied", report["not_reached"])
 
     def test_the_core_has_none_of_the_nodes_goals(self):
