@@ -660,6 +660,7 @@
 {"proposals-5", "appended entries up to {}, but the last index is {}"},
 
 // raft/core/raft.cc
+{"raft-17", "Config::applied is 0, but the snapshot covers the entries from {0} to {1} of the log: restore it, and set applied to {1}"},
 {"raft-1", "{:x} state.commit {} is out of range [{}, {}]"},
 {"raft-2", "applied({}) is out of range [prevApplied({}), committed({})]"},
 {"raft-3", "{:x} decreased its term from {} to {}"},
@@ -889,6 +890,7 @@
 {"read_entries-5", "the positions of entries {} and {} are out of order"},
 
 // raft/durable/wal/read_log.cc
+{"read_log-13", "the initial members are incomplete"},
 {"read_log-1", "; it is entry {} of term {}, {}"},
 {"read_log-2", "which is committed"},
 {"read_log-3", "not known to be committed"},
