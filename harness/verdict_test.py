@@ -38,6 +38,13 @@ class VerdictTest(unittest.TestCase):
     def report(self, code, line, faults=None):
         return self.finish(code, self.start(line, faults))
 
+    def test_the_record_has_the_keys_that_the_manual_names(self):
+        for search in SEARCHES:
+            record = self.report(0, search)["search"]
+            self.assertGreater(record["applied_actions"], 0)
+            self.assertTrue(record["reached"] and record["ended_by_itself"])
+            self.assertLessEqual({"reason", "requested", "ineffective"}, record.keys())
+
     def test_a_setting_that_cannot_take_effect_is_inconclusive(self):
         for search in SEARCHES:
             for others, setting in (("drive=node detects_lost_tail=0", "damage=1"),

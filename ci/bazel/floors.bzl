@@ -100,7 +100,7 @@ ROOMS = {
     "harness/supervisor": [],
     "harness/chaos": ["raft/example/kv_server"],
     "harness/compat": ["raft/example/kv_server"],
-    "corpus/compat": _DRIVEN + _DURABLE + _HTTP + ["raft/cluster/http/peer", "raft/cluster/node", "raft/cluster/recording", "harness/conformance", "harness/node_sim", "harness/subject/kits/c"],
+    "corpus/compat": _DRIVEN + _DURABLE + ["raft/cluster/node", "harness/node_sim"],
     "harness/wal": _WORLD + ["harness/durable", "raft/cluster/node"],
     "harness/member": _WORLD + ["harness/backends/node", "harness/wal", "raft/cluster/state_machine", "raft/cluster/node"],
     "harness/interop": _STORED + _DURABLE + ["harness/flags"],

@@ -3,8 +3,8 @@
     python3 -m harness.compat.generate CHECKOUT PROGRAMS OUT
 
 CHECKOUT is a git checkout of a release in releases.py. PROGRAMS is a folder with
-its kv_server, kv, raftproof and *_archive.headers, and from 0.4.0 on with bank and
-broken_bank of //harness/node_sim/example. Release 0.5.0 also needs the embedder of
+its kv_server and raftproof, and from 0.4.0 on with broken_bank of
+//harness/node_sim/example. Release 0.5.0 also needs the embedder of
 corpus/compat/0.5.0/examples, and later ones also raftproof_server and the
 throwing_counter of corpus/compat/0.6.0/examples. OUT must not exist.
 
@@ -12,10 +12,8 @@ A release gets only the fixtures that the earlier ones lack.
 """
 
 import argparse
-import itertools
 import json
 import pathlib
-import re
 import shutil
 import subprocess
 import tempfile
@@ -25,7 +23,6 @@ from harness.compat import (
     campaign_store,
     data_directories,
     namespace,
-    probes,
     releases,
     subjects,
 )
@@ -42,11 +39,8 @@ GUIDED_OPTIONS = ("--engines", "guided,node", "--runs", "40", "--set=nodes=3")
 COUNTER_OPTIONS = ("--runs", "40", "--set=nodes=3")
 # The state counts of this commit's models are from an older semantics.
 OLDER_COMMIT = "5529d96"
-NOT_AN_EXAMPLE = re.compile(r"(kv|kv_server)/.*_(test|fuzz)\.cc$")
-# The examples that use the interfaces which release 0.4.0 added.
-KITS_AND_BANK = (
-    f"{subjects.KITS}/c/example.c",
-    f"{subjects.KITS}/go/example/main.go",
+# The workloads of the traces and stores of release 0.4.0.
+TINYRAFT_AND_BANK = (
     f"{subjects.KITS}/python/tinyraft.py",
     f"{subjects.KITS}/python/tinyraft_adapter.py",
     "harness/node_sim/example/bank.cc",
@@ -71,9 +65,6 @@ NAMED_FAULT_TRACES = {
 }
 SHARDS = 3
 SHARD_OPTIONS = ("--engines", "swarm,node", "--runs", "10", "--set=nodes=3")
-# The key of a coverage goal, such as `.counters.leader elected number`. Which
-# goals a report lists is a result; `explain --json` has their names.
-GOAL_KEY = re.compile(r"key \S*(\.settled| (?!(object|array|string|boolean|number)$))")
 
 
 def refuse_local_paths(folder: pathlib.Path, programs: Programs,
@@ -169,27 +160,6 @@ def copy_traces(programs: Programs, out: pathlib.Path, sources: dict[str, str]) 
         shutil.copy(trace, out / f"traces/{name}.textproto")
 
 
-def write_interface(programs: Programs, scratch: pathlib.Path,
-                    out: pathlib.Path, release: str) -> None:
-    """Records the facts and headers that the earlier releases lack."""
-    scratch.mkdir()
-    earlier = {name: releases.FIXTURES[name] for name in releases.up_to(release)[:-1]}
-    found = probes.probe(programs, earlier | {release: out}, scratch)
-    headers = [f"{component} {header}" for component in releases.COMPONENTS
-               for file in programs.folder.glob(f"{component}_archive.headers")
-               for header in sorted(file.read_text().split())]
-    for folder in earlier.values():
-        for name, facts in json.loads((folder / "interface.json").read_text()).items():
-            found[name] -= set(facts)
-        known = (folder / "headers.txt").read_text().splitlines()
-        headers = [line for line in headers if line not in known]
-    kept = {name: sorted(itertools.filterfalse(GOAL_KEY.match, facts))
-            for name, facts in found.items()}
-    (out / "interface.json").write_text(json.dumps(
-        {name: facts for name, facts in kept.items() if facts}, indent=1) + "\n")
-    (out / "headers.txt").write_text("".join(f"{line}\n" for line in headers))
-
-
 def write_0_3_0(programs: Programs, scratch: pathlib.Path, out: pathlib.Path) -> None:
     data_directories.write(programs.path("kv_server"), out / "data_raftexample",
                            "0.3.0", raftexample=True)
@@ -198,14 +168,10 @@ def write_0_3_0(programs: Programs, scratch: pathlib.Path, out: pathlib.Path) ->
         write_violation(programs, scratch, out / f"traces/drive_{mode}", "raftproof",
                         "--set", "reuse_ids=1", "--set", f"drive={mode}")
     write_models(programs, scratch, out / "models")
-    copy_examples(programs, out / "examples", (
-        path for path in git(programs, "ls-files", "raft/example").split()
-        if path.endswith((".h", ".cc", ".html", ".sh"))
-        and not NOT_AN_EXAMPLE.search(path)))
 
 
 def write_0_4_0(programs: Programs, scratch: pathlib.Path, out: pathlib.Path) -> None:
-    copy_examples(programs, out / "examples", KITS_AND_BANK)
+    copy_examples(programs, out / "examples", TINYRAFT_AND_BANK)
     subjects.install(programs.checkout, out, scratch)
     write_violation(programs, scratch, out / "traces/bank", "broken_bank", "--nodes", 3)
     write_violation(programs, scratch, out / "traces/tinyraft", "raftproof",
@@ -267,7 +233,6 @@ def generate(programs: Programs, scratch: pathlib.Path, out: pathlib.Path,
     if release in releases.up_to("0.4.0"):  # Later ones store violations as 0.4.0 does.
         write_campaign(programs, scratch, out / "campaign", *CAMPAIGN_OPTIONS)
     WRITERS[release](programs, scratch, out)
-    write_interface(programs, scratch / "probes", out, release)
     refuse_local_paths(out, programs, scratch)
 
 

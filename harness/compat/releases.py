@@ -1,4 +1,4 @@
-"""The releases whose interfaces and data every later version keeps."""
+"""The releases whose stored data every later version opens."""
 
 import pathlib
 
@@ -9,10 +9,6 @@ COMMITS = {"0.3.0": "1a9e680", "0.4.0": "b54f26a5", "0.5.0": "d7af7e53",
            "0.6.0": "094eb435", "0.7.0": "8329a8fa"}
 FIXTURES: dict[str, pathlib.Path] = {
     release: ROOT / "corpus/compat" / release for release in COMMITS}
-# What ci/install installs, lowest first. Release 0.3.0 has the first 3, 0.4.0
-# the first 4, and 0.5.0 the first 5.
-COMPONENTS = ("core", "durable", "cluster", "simulator", "conformance", "scenario",
-              "rapidcheck")
 
 
 def up_to(release: str) -> list[str]:

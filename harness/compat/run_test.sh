@@ -3,8 +3,6 @@
 # commands in ci/.
 #
 #   run_test.sh MODULE FILE...   the files are the programs under test
-#
-# If $ONLY is set, it runs only the tests whose names contain it.
 set -eu
 module=$1
 shift
@@ -15,4 +13,4 @@ for file in "$@"; do
 done
 cd "$(dirname "$(readlink -f "$0")")/../.."
 export PYTHONDONTWRITEBYTECODE=1
-exec ci/run_module.sh "harness.compat.$module" ${ONLY:+-k "$ONLY"}
+exec ci/run_module.sh "harness.compat.$module"

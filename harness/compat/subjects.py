@@ -11,9 +11,6 @@ VARIANTS: dict[str, dict[str, str]] = {
     # liveness. Release 0.4.0 takes the version for a part of the name.
     "stalling": {'elif message["index"] + 1 < self.next[sender]:': "elif False:",
                  "tinyraft 1.0": "tinyraft e5c1a9d"},
-    # The tutorial's fix.
-    "fixed": {'self.send(sender, "append_reply", ok=True':
-              'self.host.fsync(); self.send(sender, "append_reply", ok=True'},
 }
 
 

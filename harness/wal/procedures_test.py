@@ -28,7 +28,7 @@ FORCE = "--force-new-cluster"
 COMPAT = ("--compat", "raftexample")
 OLD_ID = ("--cluster-id", "0x1000")
 # The headings that are no procedure, or whose procedure another test follows.
-OTHER_SECTIONS = {"Membership", "Large stores", "Monitoring", "Metrics",
+OTHER_SECTIONS = {"Membership", "Large stores", "Monitoring",
                   "Interruptions", "What is recoverable", "Damaged logs",
                   "Recovering from damage", "Cluster identity", "A sick member",
                   "Full disks", "Temporary files and empty directories",
@@ -123,6 +123,20 @@ class ProceduresTest(unittest.TestCase):
                        for name in ("operations", "recovery"))
         self.assertEqual(set(re.findall(r"^###? (.*)", page, re.MULTILINE)),
                          FOLLOWED | OTHER_SECTIONS)
+
+    @follows("Metrics")
+    def test_a_leader_serves_each_metric_of_the_table(self):
+        cluster = self.start(3)
+        section = (ROOT / "docs/operations.md").read_text().partition("### Metrics")[2]
+        cells = re.findall(r"(?m)^\| (`.*?) \|", section.partition("\n#")[0])
+        named = set(re.findall(r"\w+", " ".join(cells)))
+        named.remove("raftproof_certificate_expiry_timestamp_seconds")  # It needs TLS.
+
+        def served():
+            text = cluster.retry("GET", "/-/metrics", members=[cluster.leader()])[2].decode()
+            return set(re.findall(r"(?m)^# TYPE (\w+)", text))
+        await_that("a probe", lambda: "etcd_network_peer_round_trip_time_seconds" in served())
+        self.assertEqual(named - served(), set())
 
     def start_with_ids(self):
         cluster = self.start(3)

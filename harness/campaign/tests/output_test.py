@@ -76,6 +76,14 @@ class OutputTest(unittest.TestCase):
         self.assertEqual((len(lines), lines[-2]), (15, "No new violations"))
         self.assertIn("Incomplete models: 300", lines[-4])
 
+    def test_json_has_the_keys_that_the_manual_names_for_omissions(self):
+        section = (ROOT / "docs/campaigns.md").read_text().partition("## What a pass leaves out")[2]
+        keys = set(re.findall(r"(?m)^\| `(\w+)` ", section.partition("\n## ")[0]))
+        self.assertIn("engines_cut_short", keys)
+        done = self.search(0, f"--program={RAFTPROOF}", "--engines=swarm", "--runs=4", "--json",
+                           stderr=subprocess.DEVNULL)
+        self.assertEqual(keys - json.loads(done.stdout).keys(), set())
+
     def test_an_ignored_check_counts_no_history(self):
         for engine in "swarm", "rapidcheck":
             for words, is_checked in ((), True), (("--ignore=linearizability",), False):

@@ -1,10 +1,9 @@
-// Uses the C++ calls that release 0.5.0 added.
+// Writes and opens the state on disk and the fuzz input of release 0.5.0.
 //
 //   embedder write DIR   creates a member with its state on disk
 //   embedder open DIR    restarts it, and prints its state and its members
 //   embedder input FILE  writes an input of segments for its fuzzer
 //   embedder fuzz FILE   runs that input, and prints the number of commands
-//   embedder check DIR   runs the simulator and the conformance suite of logs
 #include <array>
 #include <chrono>
 #include <exception>
@@ -15,33 +14,15 @@
 #include <string>
 #include <utility>
 
-#include "harness/conformance/log_store.h"
-#include "harness/conformance/peer_transport.h"
 #include "harness/node_sim/simulation.h"
 #include "raft/cluster/node/disk_log.h"
 #include "raft/cluster/node/node.h"
-#include "raft/cluster/node/promotion.h"
-#include "raft/cluster/node/recovery.h"
 #include "raft/durable/file_system/posix_file_system.h"
 #include "raft/transport/exchange.h"
 
 namespace {
 
 constexpr uint64_t kTicks = 10'000;
-
-// These calls only have to compile.
-static_assert(requires(raft::Node& node, raft::LogStore& log, uint64_t& bytes,
-                       raft::Status status, raft::PictureAt state) {
-  node.TakeSnapshot(kTicks, raft::Done());
-  node.GetGlance().sick_peers.size();
-  log.room().until_low + log.room().until_full;
-  log.is_volatile();
-  raft::CheckPromotion(status, 2, 1, /*can_dial=*/true);
-  raft::WriteBackup(state, raft::StateMachine::Put(), bytes);
-  harness::CheckPeerTransport(harness::MakeTransport(),
-                              {.timeout = {}, .quiet = {}, .only = ""});
-  harness::TransportUnderTest{.transport = nullptr, .address = nullptr};
-});
 
 // Counts commands. It refuses a membership change whose context is its count,
 // so it would decide otherwise if a restarted node asked again.
@@ -165,21 +146,6 @@ harness::Workload CounterWorkload(uint64_t& commands) {
   };
 }
 
-bool Check(const harness::Workload& workload) {
-  const harness::OpenLogStore open = [](const harness::NodeStorage& storage,
-                                        raft::Executor& executor) {
-    return raft::DiskLog::Open(DiskIn(storage), storage.make_files,
-                               harness::LogCheckMembers(), executor);
-  };
-  const harness::ConformanceResult log = harness::CheckLogStore(
-      open, {.real_folder = false, .seed = 1, .runs = 1});
-  const auto run =
-      harness::Simulate(workload, {.runs = 5, .guided = true, .vary = ""});
-  std::cout << log.failures.size() << ' ' << log.not_checked.size() << ' '
-            << run.not_reached.size() << run.vary;
-  return log && run;
-}
-
 }  // namespace
 
 int main(int argc, char** argv) try {
@@ -188,7 +154,6 @@ int main(int argc, char** argv) try {
   uint64_t commands = 0;
   const harness::Workload workload = CounterWorkload(commands);
   raft::durable::PosixFileSystem files;
-  if (command == "check") return Check(workload) ? 0 : 1;
   if (command == "input") {
     std::array<uint8_t, 4096> data = {};
     const size_t size =

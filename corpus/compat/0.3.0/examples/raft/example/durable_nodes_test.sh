@@ -1,2 +1,0 @@
-#!/bin/sh
-exec "$1" "$TEST_TMPDIR/data"
