@@ -2,9 +2,9 @@
 
 namespace harness {
 
-const uint32_t kFingerprintVersion = 23;
+const uint32_t kFingerprintVersion = 24;
 const uint32_t kOldestComparableVersion = 4;
-const uint32_t kOldestComparableNodeVersion = 23;
+const uint32_t kOldestComparableNodeVersion = 24;
 const uint32_t kOldestComparableSubjectVersion = 4;
 const uint32_t kOldestComparableHostLiveness = 8;
 const uint32_t kOldestComparableBackgroundReads = 15;
