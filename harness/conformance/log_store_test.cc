@@ -63,9 +63,9 @@ RC_GTEST_PROP(LogSuite, DiskLogConformsFromAnySeed, ()) {
   RC_ASSERT(result.failures == std::vector<std::string>());
 }
 
-TEST(LogSuite, DiskLogNeedsItsInitialMembersToStoreThemAtomically) {
+TEST(LogSuite, DiskLogConformsWithoutKnowingItsInitialMembers) {
   EXPECT_THAT(CheckLogStore(DiskLogWithCache(1 << 20, {})).failures,
-              testing::Contains(ContainsRegex("first write is atomic")));
+              ElementsAre());
 }
 
 TEST(LogSuite, DiskLogConformsInARealFolder) {

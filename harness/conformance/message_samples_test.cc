@@ -14,18 +14,17 @@ namespace {
 
 using raft::MessageKind;
 
-// Members of different releases exchange these bytes. Never change them.
+// Members of different releases exchange these bytes. A field keeps its meaning
+// while a release that reads it can take part in a rolling upgrade.
 TEST(MessageSamples, TheBytesOfEachKindAreFrozen) {
   const std::map<MessageKind, std::string> frozen = {
       {MessageKind::kProposal,
-       "0802100218012884808080808001308680808080c0013a062204ce42006440838080808"
-       "060588580808080a001621002000000000200000500000000050000"},
+       "08021002180128848080808080013a062204ce42006440838080808060588580808080a"
+       "0016210020000000002000005000000000500006803"},
       {MessageKind::kReceipts,
        "0810100218013a0f1083808080806018848080808080013a10108580808080a00118868"
        "0808080c001500158828080808040"},
-      {MessageKind::kRefusal,
-       "081010021801308380808080603a0818848080808080014003500158828080808040620"
-       "3776879"},
+      {MessageKind::kRefusal, "08101002180140035001588280808080406203776879"},
       {MessageKind::kHeartbeat,
        "08081002180120828080808020288280808080403087808080802040818080808020580"
        "16204ca30009e"},

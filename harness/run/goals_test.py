@@ -283,8 +283,13 @@ class GoalsTest(unittest.TestCase):
         self.assertEqual(required("nodes=3"), set())
 
     def test_starting_a_node_is_no_membership_change(self):
-        report = self.report("--runs=5 --steps=1 --no-settle drive=node cold_start=1")
-        self.assertIn("membership entry applied", report["not_reached"])
+        (self.folder / "trace").write_text(
+            'format: 1 subject { options { name: "cold_start" value: "1" } }\n'
+            'setup { name: "drive" is: "node" } setup { name: "nodes" value: 1 }\n'
+            'actions { do: "run option=1 key=30" }\n')
+        goals = reached(json.loads(self.raftproof("replay", "trace", "--json")))
+        self.assertIn("leader elected", goals)
+        self.assertNotIn("membership entry applied", goals)
 
     def test_the_core_has_none_of_the_nodes_goals(self):
         report = self.report("--runs=100 --strategy=swarm")
