@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -72,6 +73,31 @@ struct Glance {
   std::vector<NodeId> sick_peers = {};
   Problems problems = {};
   Divergence divergence = {};
+};
+
+struct PublishedDirectory {
+  uint64_t id = 0;
+  Index index = 0;  // The entry that published it.
+  friend bool operator==(const PublishedDirectory&,
+                         const PublishedDirectory&) = default;
+};
+
+// The ids that leaders have published through the log.
+struct IdRegistry {
+  Index index = 0;       // The last entry that changed it.
+  uint64_t history = 0;  // 0: not published yet.
+  std::map<NodeId, PublishedDirectory> directories = {};
+  friend bool operator==(const IdRegistry&, const IdRegistry&) = default;
+};
+
+struct IdentityStatus {
+  bool enabled = false;  // False: this member exchanges no ids.
+  uint64_t cluster = 0;
+  uint64_t directory = 0;
+  IdRegistry registry = {};
+  // Members that have not announced kPeerVersion, and so delay every new kind
+  // of entry.
+  std::vector<NodeId> unannounced = {};
 };
 
 }  // namespace raft

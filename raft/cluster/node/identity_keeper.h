@@ -12,6 +12,7 @@
 
 #include "raft/base/error.h"
 #include "raft/base/mutex.h"
+#include "raft/cluster/node/glance.h"
 #include "raft/cluster/node/identity_record.h"
 #include "raft/cluster/node/loop/lease_promise.h"
 #include "raft/cluster/node/node_options.h"
@@ -19,16 +20,6 @@
 #include "raft/types.h"
 
 namespace raft {
-
-struct IdentityStatus {
-  bool enabled = false;  // False: this member exchanges no ids.
-  uint64_t cluster = 0;
-  uint64_t directory = 0;
-  IdRegistry registry = {};
-  // Members that have not announced kPeerVersion, and so delay every new kind
-  // of entry.
-  std::vector<NodeId> unannounced = {};
-};
 
 // Returns the record that a member starts with. `stored` is the result of
 // LogStore::identity, and `fresh_log` is true if the log has no entries.

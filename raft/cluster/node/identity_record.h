@@ -11,26 +11,12 @@
 #include <string_view>
 
 #include "raft/base/error.h"
+#include "raft/cluster/node/glance.h"
 #include "raft/cluster/node/loop/lease_promise.h"
 #include "raft/raw_node.h"
 #include "raft/types.h"
 
 namespace raft {
-
-struct PublishedDirectory {
-  uint64_t id = 0;
-  Index index = 0;  // The entry that published it.
-  friend bool operator==(const PublishedDirectory&,
-                         const PublishedDirectory&) = default;
-};
-
-// The ids that leaders have published through the log.
-struct IdRegistry {
-  Index index = 0;       // The last entry that changed it.
-  uint64_t history = 0;  // 0: not published yet.
-  std::map<NodeId, PublishedDirectory> directories = {};
-  friend bool operator==(const IdRegistry&, const IdRegistry&) = default;
-};
 
 // The membership changes that a state machine on disk has refused. After a
 // restart its state is past them, so it cannot decide again.

@@ -28,9 +28,8 @@
 #include "raft/cluster/node/clock.h"
 #include "raft/cluster/node/exceptions.h"
 #include "raft/cluster/node/executor.h"
-#include "raft/cluster/node/identity_keeper.h"
+#include "raft/cluster/node/glance.h"
 #include "raft/cluster/node/log_store.h"
-#include "raft/cluster/node/loop.h"
 #include "raft/cluster/node/node_options.h"
 #include "raft/cluster/node/worker.h"
 #include "raft/cluster/state_machine.h"
@@ -41,6 +40,12 @@
 #include "raft/types.h"
 
 namespace raft {
+
+class IdentityKeeper;
+class Loop;
+class Reply;
+struct DurableStart;
+struct IdentityRecord;
 
 // All calls from any thread, also from the state machine's and from within a
 // Done. Every call has a deadline, in ticks from now, and ends once, by then or
@@ -112,7 +117,7 @@ class Node : private Receiver {
   // The most of it, without waiting.
   Glance GetGlance() const;
   // The ids of this member and its cluster, without waiting.
-  IdentityStatus GetIdentity() const { return identity_->Status(); }
+  IdentityStatus GetIdentity() const;
   // Lets a tick pass: where no clock does.
   void Tick();
 

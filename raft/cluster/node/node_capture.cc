@@ -3,7 +3,9 @@
 #include <memory>
 #include <utility>
 
+#include "raft/cluster/node/loop.h"
 #include "raft/cluster/node/node.h"
+#include "raft/cluster/node/reply.h"
 
 namespace raft {
 

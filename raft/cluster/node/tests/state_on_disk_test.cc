@@ -18,6 +18,8 @@
 #include <utility>
 
 #include "raft/cluster/node/disk_log.h"
+#include "raft/cluster/node/durable_state.h"
+#include "raft/cluster/node/identity_keeper.h"
 #include "raft/cluster/node/identity_file.h"
 #include "raft/cluster/node/memory_log.h"
 #include "raft/cluster/node/node.h"
