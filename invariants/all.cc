@@ -279,37 +279,34 @@ constexpr auto kAll = std::to_array<Invariant>({
      "the node handled that request. An accepted append is acknowledged with "
      "its last index, and a rejected one names its previous index. A granted "
      "pre-vote has the requested term, and a stale leader gets index 0 (Raft "
-     "paper, figure 2). Needs the setting extended_checks.",
+     "paper, figure 2).",
      ResponsesMatchRequests, on::kSentResponse, Topic::kReplication},
     {"messages_are_addressed",
      "Every message goes to another node of the cluster and names its sender. "
-     "A forwarded message goes to the leader and keeps its first sender. Needs "
-     "the setting extended_checks.",
+     "A forwarded message goes to the leader and keeps its first sender.",
      MessagesAreAddressed, on::kSentIndirectly, Topic::kGeneral},
     {"transfers_follow_the_log",
      "A leader sends MsgTimeoutNow only to a node that has acknowledged its "
      "whole log, and as soon as that node has (Raft thesis §3.10). Needs the "
-     "setting extended_checks and the I/O mode atomic or node.",
+     "I/O mode atomic or node.",
      TransfersFollowTheLog, on::kSentCampaign | on::kHandingOver,
      Topic::kTransfer},
     {"reads_are_confirmed",
      "A leader confirms a read when, and only when, a quorum has responded to "
      "heartbeats that were sent after the read started. A joint membership "
      "needs both majorities; a sole voter or a valid lease needs no heartbeats "
-     "(Raft thesis §6.4). Needs the setting extended_checks and the I/O mode "
-     "atomic or node.",
+     "(Raft thesis §6.4). Needs the I/O mode atomic or node.",
      ReadsAreConfirmed, on::kReads, Topic::kClients},
     {"heartbeats_are_regular",
      "A leader sends every peer a heartbeat once in each heartbeat interval "
-     "(Raft paper §5.2). Needs the setting extended_checks and the I/O mode "
-     "atomic or node.",
+     "(Raft paper §5.2). Needs the I/O mode atomic or node.",
      HeartbeatsAreRegular, on::kLeadersTicks, Topic::kElections},
     {"resources_are_bounded",
      "After an fsync or a compaction, a node has no more snapshot files than "
      "it is configured to keep, and no log segment that they make obsolete. It "
      "leaks no open or temporary file, even after an error. A bounded session "
-     "table stays within its bound and keeps the most recent clients. Needs "
-     "the setting extended_checks. A threaded node and a server stay within "
+     "table stays within its bound and keeps the most recent clients. A "
+     "threaded node and a server stay within "
      "their size limits. Under steady load, a server's heap, connections, "
      "timers and files level off.",
      ResourcesAreBounded, on::kResources, Topic::kDurability},

@@ -77,7 +77,7 @@ struct Step {
   bool steps_down = false;     // As a leader that is removed or demoted.
   uint64_t ticks = 0;          // That passed on the node in the step.
   uint64_t election_tick = 0;  // Its election timeout, without chance.
-  // The setting extended_checks. The next two are known only with it.
+  // False for a subject. The next two are known only with it.
   bool extended = false;
   uint64_t heartbeat_tick = 0;
   uint64_t cluster_size = 0;  // The highest node id.

@@ -62,8 +62,7 @@ def unshown(root, bugs, board):
             continue
         rows = board[name]["engines"].values()
         fell = {row["invariant"] for row in rows if row["found"]}
-        # A search can violate another invariant first, for example one of the
-        # extended checks, which a stored trace may have turned off.
+        # A search can violate another invariant first.
         if board[name].get("trace") and (
                 fell or has_door(root, name) or has_searched_trace(root, name)):
             fell.add(board[name]["trace"])

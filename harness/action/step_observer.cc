@@ -77,13 +77,10 @@ void StepObserver::Begin(const World& world, raft::NodeId node) {
   step_.before = replica.View();
   step_.atomic = world.setup().drive == static_cast<uint64_t>(Drive::kAtomic);
   step_.election_tick = replica.setup().election_tick;
-  follows_reads_ = false;
-  if (world.setup().extended_checks != 0) {
-    step_.extended = true;
-    step_.heartbeat_tick = world.setup().heartbeat_tick;
-    step_.cluster_size = world.setup().total();
-    follows_reads_ = step_.atomic || world.can(Capability::kInputQueue);
-  }
+  step_.extended = true;
+  step_.heartbeat_tick = world.setup().heartbeat_tick;
+  step_.cluster_size = world.setup().total();
+  follows_reads_ = step_.atomic || world.can(Capability::kInputQueue);
   step_.hard_state_before = replica.DurableHardState();
   if (replica.leads()) replica.Peers(peers_before_);
   if (replica.up()) BeginUp(replica);
@@ -145,7 +142,7 @@ void StepObserver::Observe(const World& world) {
   step_.proposed = {output_.proposed.data(), output_.proposed.size()};
   step_.events = output_.events;
   step_.crashed |= output_.halted;
-  if (step_.extended) step_.resources = output_.resources;
+  step_.resources = output_.resources;
   step_.panic = output_.panic;
   step_.impossible = output_.impossible;
   ObserveLog(replica);

@@ -82,8 +82,8 @@ constexpr auto kFields = std::to_array<SetupField>({
     {"sessions_kept", &Setup::sessions_kept, 0, 16,
      "clients that an extra, bounded session table keeps; 0 is no such table"},
     {"extended_checks", &Setup::extended_checks, 0, 1,
-     "also check responses, addresses, heartbeats, reads, transfers, "
-     "resources and forwarding"},
+     "the liveness phase also calls a follower, and transfers to a node that "
+     "lags"},
     {"synced_file", &Setup::synced_file, 0, 1,
      "with drive=disk, logs record how far they were synced"},
 });

@@ -86,9 +86,8 @@ struct Setup {
   // Above 0: the state machine also has a session table with this bound. See
   // BoundedSessions.
   uint64_t sessions_kept = 0;
-  // 1: the invariants that need Step::extended are checked, and the liveness
-  // phase also uses a follower and writes just before each transfer. They can
-  // detect a bug earlier, so traces without them keep their own violation.
+  // 1: the liveness phase also uses a follower, and writes just before each
+  // transfer. Its actions are in the fingerprints of a trace.
   uint64_t extended_checks = 0;
   // 1: with the drive disk, LogOptions::detects_lost_tail.
   uint64_t synced_file = 0;

@@ -97,7 +97,6 @@ FileDisk::FileDisk(raft::NodeId id, const Setup& setup)
       threads_(setup.threads != 0),
       slow_reads_(setup.slow_reads != 0),
       direct_(setup.direct_storage != 0 && !threads_),
-      measures_(setup.extended_checks != 0),
       synced_file_(setup.synced_file != 0) {}
 
 const raft::wal::Log& FileDisk::log() const {
@@ -105,7 +104,6 @@ const raft::wal::Log& FileDisk::log() const {
 }
 
 void FileDisk::Measure(bool pruned, Output& output) const {
-  if (!measures_) return;
   std::optional<Retention> retention;
   if (pruned && (*storage().Snapshot())->index != 0) {
     retention = {SnapshotsKept(id_) + failed_compactions_,
@@ -129,7 +127,6 @@ FileDisk::FileDisk(const FileDisk& other)
       threads_(other.threads_),
       slow_reads_(other.slow_reads_),
       direct_(other.direct_),
-      measures_(other.measures_),
       synced_file_(other.synced_file_),
       files_(other.files_),
       read_(other.read_),

@@ -137,7 +137,6 @@ class FileDisk {
   bool threads_;
   bool slow_reads_;
   bool direct_;
-  bool measures_;
   bool synced_file_;
   SimFileSystem files_;
   // Both are absent while it is not open.
