@@ -58,9 +58,6 @@ inline bool IsCallsOnly(const Trace& trace) {
 // kBadConfig if the trace has no cluster for a search to continue.
 raft::Result<void> CheckContinuable(const Trace& trace);
 
-// True if the trace has SubjectSettings::older_checks without that field.
-bool ImpliesOlderChecks(const Trace& trace);
-
 // The text form (textproto of trace.proto), and back. Errors name the line and
 // what was expected there; unknown fields, verbs and formats are errors.
 std::string ToText(const Trace& trace);

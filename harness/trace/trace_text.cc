@@ -88,8 +88,7 @@ std::string SetupLines(const Trace& trace, bool with_defaults) {
   return text;
 }
 
-std::string SubjectLines(const SubjectSettings& settings,
-                         bool implies_older_checks = false) {
+std::string SubjectLines(const SubjectSettings& settings) {
   std::string text = "subject {\n" + StringLines("  name", {settings.name});
   for (const auto& [name, value] : settings.options) {
     if (settings.calls_only) break;  // No node reads them.
@@ -101,9 +100,6 @@ std::string SubjectLines(const SubjectSettings& settings,
          StringLines("  with", settings.with) +
          (settings.black_box ? "  black_box: true\n" : "") +
          (settings.calls_only ? "  calls_only: true\n" : "") +
-         (settings.older_checks && !implies_older_checks
-              ? "  older_checks: true\n"
-              : "") +
          StringLines("  inputs", settings.inputs) +
          StringLines("  known", settings.known) + "}\n";
 }
@@ -176,8 +172,7 @@ std::string ToText(const Trace& trace) {
                         ProtoString(name), count);
   }
   text += NumberLine("no_ops", trace.no_ops);
-  if (trace.subject)
-    text += SubjectLines(*trace.subject, ImpliesOlderChecks(trace));
+  if (trace.subject) text += SubjectLines(*trace.subject);
   text += ResultsLine(trace.results);
   if (trace.accepted_no_ops)
     text += fmt::format("accepted_no_ops: {}\n", *trace.accepted_no_ops);

@@ -71,11 +71,7 @@ ViolationFilter::Found ViolationFilter::Pass(Found found) {
   if (following_) return PassFollowing(*std::move(found));
   const std::string& name = found->invariant;
   if (!Ignores(name)) {
-    // Up to release 0.6.0, all exceptions had this one signature.
-    const bool has_old_key = found->key.starts_with("exception in ") &&
-                             Ignores(name + ": exception");
-    if (!MayCause(name) && !has_old_key && !Ignores(name + ": " + found->key))
-      return found;
+    if (!MayCause(name) && !Ignores(name + ": " + found->key)) return found;
     SkipKnown(name, name + ": " + found->key);
   }
   ended_ |= name == "no_panic" || name == "no_hang";

@@ -51,9 +51,6 @@ struct SubjectSettings {
   // action.
   uint32_t isolation_ms = 0;
   bool calls_only = false;  // See Capability::kCallsOnly.
-  // A subject has only the checks of release 0.6.0, so that a later one cannot
-  // precede the violation that a trace of that release records.
-  bool older_checks = false;
   friend bool operator==(const SubjectSettings&,
                          const SubjectSettings&) = default;
 };

@@ -22,10 +22,9 @@ struct ChildRequest {
   // The binding fails to compile if the settings get another field.
   auto Fields() {
     auto& [name, options, without, ignore, known, with, black_box, inputs,
-           limit, calls_only, older_checks] = cluster.settings;
+           limit, calls_only] = cluster.settings;
     return std::tie(cluster.setup, name, options, without, ignore, known, with,
-                    black_box, inputs, limit, calls_only, older_checks, call,
-                    stop_at);
+                    black_box, inputs, limit, calls_only, call, stop_at);
   }
 };
 

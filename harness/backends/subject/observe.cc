@@ -109,7 +109,7 @@ void SubjectDoer::Observe(World& world, Guest& guest, const Reply* finished) {
     LogDelta delta =
         guest.Update(status, rules_->Can(Capability::kLog), term_before);
     // The entries that it keeps follow another entry than before.
-    if (replaced && !rules_->older_checks()) delta.appended_from = status.first;
+    if (replaced) delta.appended_from = status.first;
     step.truncated_from = delta.truncated_from;
     if (delta.appended_from != 0) {
       guest.Entries(delta.appended_from, guest.last_index() + 1, appended);

@@ -83,41 +83,11 @@ raft::Result<void> CheckSetup(const Hello& hello, const Setup& setup) {
   return Validate(setup);
 }
 
-// Release 0.5.0 had several signatures for one diagnosis of a stall.
-std::string CurrentStallSignature(const std::string& name) {
-  constexpr std::string_view kCatchUp = "progress: no_catch_up.";
-  if (name.starts_with(kCatchUp))
-    return "progress: member_behind." + name.substr(kCatchUp.size());
-  const bool voters_differ = name.starts_with("progress: no_leader.") &&
-                             name.ends_with(".voters_differ");
-  return voters_differ ? "progress: no_leader.voters_differ" : name;
-}
-
-// Up to release 0.7.0, a subject without `log` had the signatures of one with
-// it. harness/campaign/coarse_keys.py has the same table.
-std::string SignatureWithoutLog(const std::string& name) {
-  constexpr std::pair<std::string_view, std::string_view> kRenamed[] = {
-      {"progress: member_behind.not_replicated.",
-       "progress: member_behind.lacks_commands."},
-      {"progress: write_unanswered.not_appended",
-       "progress: write_unanswered.never_applied"},
-      {"progress: read_unanswered.all_committed",
-       "progress: read_unanswered.has_leader"}};
-  for (const auto& [before, now] : kRenamed) {
-    if (name.starts_with(before))
-      return std::string(now) + name.substr(before.size());
-  }
-  return name;
-}
-
 }  // namespace
 
 Rules::Rules(const Hello& hello, const SubjectSettings& settings)
-    : offered_(hello.can),
-      unchecked_(Unreported(settings)),
-      older_checks_(settings.older_checks) {
+    : offered_(hello.can), unchecked_(Unreported(settings)) {
   using enum Capability;
-  std::ranges::transform(unchecked_, unchecked_.begin(), CurrentStallSignature);
   for (const std::string& signature : settings.known) {
     if (!Lists(settings.ignore, signature)) followed_.push_back(signature);
   }
@@ -133,8 +103,6 @@ Rules::Rules(const Hello& hello, const SubjectSettings& settings)
       can_.Set(static_cast<Capability>(i), false);
     }
   }
-  if (!Can(kLog))
-    std::ranges::transform(unchecked_, unchecked_.begin(), SignatureWithoutLog);
   can_.Set(kOwnFaults, Can(kStorageErrors));
   can_.Set(kIndependentNodes,
            !Can(kConnections) && !Can(kLostCalls) && Checks(kMissingEntry));
@@ -144,18 +112,16 @@ Rules::Rules(const Hello& hello, const SubjectSettings& settings)
     }
   }
   unwanted_ = unchecked_;
-  checks_repeats_ = hello.applies == Applies::kAtMostOnce &&
-                    !settings.older_checks && Checks(kAppliedAtMostOnce);
-  checks_quorums_ =
-      Can(kLog) && !settings.older_checks && Checks(kCommitsHaveAQuorum);
-  checks_elections_ = !settings.older_checks && Checks(kElectionsHaveAQuorum);
+  checks_repeats_ =
+      hello.applies == Applies::kAtMostOnce && Checks(kAppliedAtMostOnce);
+  checks_quorums_ = Can(kLog) && Checks(kCommitsHaveAQuorum);
+  checks_elections_ = Checks(kElectionsHaveAQuorum);
   if (!checks_elections_) unchecked_.emplace_back(kElectionsHaveAQuorum);
   if (!checks_repeats_) unchecked_.emplace_back(kAppliedAtMostOnce);
   if (!checks_quorums_) unchecked_.emplace_back(kCommitsHaveAQuorum);
   for (const Invariant& invariant : invariants::All()) {
     if (invariant.level == Level::kBlackBox) continue;
-    const bool can_judge = Can(kLog) || (Lists(kWithoutLog, invariant.name) &&
-                                         !settings.older_checks);
+    const bool can_judge = Can(kLog) || Lists(kWithoutLog, invariant.name);
     const bool wanted =
         (invariant.level == Level::kProtocol && !settings.black_box) ||
         Lists(settings.with, invariant.name);

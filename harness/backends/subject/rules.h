@@ -50,8 +50,6 @@ class Rules {
   bool checks_repeats() const { return checks_repeats_; }
   bool checks_quorums() const { return checks_quorums_; }
   bool checks_elections() const { return checks_elections_; }
-  // See SubjectSettings::older_checks.
-  bool older_checks() const { return older_checks_; }
   const std::vector<std::string>& unchecked() const { return unchecked_; }
   // Those of them that only --known names.
   const std::vector<std::string>& followed() const { return followed_; }
@@ -67,7 +65,6 @@ class Rules {
   std::vector<std::string> unwanted_;
   std::vector<std::string> followed_;
   std::vector<const invariants::Invariant*> step_invariants_;
-  bool older_checks_;
   bool checks_repeats_ = false;
   bool checks_quorums_ = false;
   bool checks_elections_ = false;

@@ -98,7 +98,7 @@ class StallTest(SubjectCase):
             rules["call"] = [{**leader, **ACKNOWLEDGE}]
             self.assert_key(f"member_behind.{key}", rules)
 
-    def test_without_a_log_the_signatures_of_release_070_still_ignore(self):
+    def test_without_a_log_a_trace_of_release_070_still_ignores_its_stalls(self):
         behind = {"start 2": [status()], "tick 2": [status()]}
         for now, before, rules, actions in (
             ("write_unanswered.never_applied", "write_unanswered.not_appended", {"call": [{}]}, ()),
@@ -109,7 +109,10 @@ class StallTest(SubjectCase):
         ):
             command, trace = fake(behind | rules), self.script(*actions, "SETTLE", nodes=2)
             self.assertEqual(self.signature(command, trace), f"progress: {now}")
-            self.assertEqual(self.signature(command, trace, f"--ignore=progress: {before}"), "")
+            trace = self.folder / self.script(*actions, "SETTLE", nodes=2,
+                                              subject=f'ignore: "progress: {before}"')
+            trace.write_text(trace.read_text() + "\nfingerprint_version: 19\n")
+            self.assertEqual(self.signature(command, trace), "")
 
     def test_the_messages_of_a_storm(self):
         for key, kind, reject in (
