@@ -6,12 +6,14 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdio>
+#include <filesystem>
 #include <iterator>
 #include <limits>
 #include <memory>
 #include <new>
 #include <nlohmann/json.hpp>
 #include <string>
+#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -218,6 +220,14 @@ int Run(Options& options, const std::string& command) {
   }
   if (options.explore.checkpoint.empty()) {
     options.explore.checkpoint = options.explore.resume;
+  }
+  const std::string& saved = options.explore.checkpoint;
+  if (std::error_code missing;
+      std::filesystem::exists(saved, missing) &&
+      !std::filesystem::equivalent(saved, options.explore.resume, missing)) {
+    return Refuse(fmt::format(
+        "--checkpoint: {} exists; continue it with --resume, or remove it",
+        saved));
   }
   if (options.checkpoint_every && options.explore.checkpoint.empty()) {
     return Refuse("--checkpoint-every needs --checkpoint");

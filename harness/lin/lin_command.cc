@@ -81,6 +81,10 @@ class Command {
     if (std::count(options_.files.begin(), options_.files.end(), "-") > 1) {
       return Complain("standard input can be read only once");
     }
+    for (const std::string& report : {options_.html, options_.junit}) {
+      const auto free = MayHoldAReport(report);
+      if (!free) return Complain(std::string(free.error().Text()));
+    }
     Json results = Json::array();
     std::vector<std::string> cases;
     int exit_code = 0;

@@ -138,6 +138,15 @@ raft::Result<void> WriteFile(const std::string& path, std::string_view text) {
   return ReplaceFile(path, [text](std::ostream& file) { file << text; });
 }
 
+raft::Result<void> MayHoldAReport(const std::string& path) {
+  std::error_code missing;
+  if (!std::filesystem::is_regular_file(path, missing)) return {};
+  char first = '<';
+  std::ifstream(path, std::ios::binary) >> first;
+  if (first == '<') return {};
+  return Fail(path, "not an earlier report; refusing to overwrite it");
+}
+
 bool IsMeantAsTrace(std::string_view bytes) {
   const auto text =
       static_cast<size_t>(std::count_if(bytes.begin(), bytes.end(), IsText));

@@ -23,6 +23,10 @@ raft::Result<void> ReplaceFile(const std::string& path,
 // The same with a text.
 raft::Result<void> WriteFile(const std::string& path, std::string_view text);
 
+// kIo if `path` is a file that is neither empty nor HTML or XML. A report must
+// not replace an input that was given in place of the report's name.
+raft::Result<void> MayHoldAReport(const std::string& path);
+
 // Every string of bytes is a fuzzer's schedule, and a damaged trace must not
 // pass for one.
 // True if the bytes begin as the text of a trace does, in whatever encoding,

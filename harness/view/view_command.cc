@@ -10,7 +10,6 @@
 #include <filesystem>
 #include <memory>
 #include <string>
-#include <system_error>
 #include <vector>
 
 #include "harness/flags/terminal.h"
@@ -103,11 +102,8 @@ raft::Result<Frames> FramesOfRecordings(const Options& options,
 }
 
 int View(Options& options) {
-  for (const std::string& path : options.paths) {
-    std::error_code missing;  // Then they are two.
-    if (std::filesystem::equivalent(path, options.html, missing)) {
-      return Refuse(options.html + ": the page would overwrite the trace");
-    }
+  if (const auto free = MayHoldAReport(options.html); !free) {
+    return Refuse(free.error().Text());
   }
   const std::string& first = options.paths.front();
   const auto text = ReadFile(first);  // Once: a pipe gives its bytes once.

@@ -194,6 +194,18 @@ class LinCommandTest(unittest.TestCase):
             self.assertEqual(done.returncode, 2, options)
             self.assertIn(reason, done.stderr)
 
+    def test_a_report_replaces_an_earlier_report_but_no_history(self):
+        history = HISTORIES / "repeated-ok.jsonl"
+        file = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "first")
+        for option in "--html", "--junit":
+            file.write_bytes(history.read_bytes())
+            done = lin(option, file, history)
+            self.assertEqual((done.returncode, file.read_bytes()), (2, history.read_bytes()))
+            self.assertIn("refusing to overwrite", done.stderr)
+            file.write_text("")
+            for _ in range(2):
+                self.assertEqual(lin(option, file, history).returncode, 0)
+
     def test_a_drain_that_nobody_heard_of_needs_no_search(self):
         done = lin("--budget", "1e6", HISTORIES / "cases/drain-unheard.edn")
         self.assertEqual(done.returncode, 0, done.stderr)
