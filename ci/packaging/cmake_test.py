@@ -18,6 +18,8 @@ from harness.support.paths import ROOT
 from harness.support.toolchain import tool
 
 NO_OPENSSL = "-DCMAKE_DISABLE_FIND_PACKAGE_OpenSSL=ON"
+INCLUDE = re.compile(r'^#include "(.*)"', re.M)
+HEADERS_MAX = 145
 
 
 def texts(prefix):
@@ -58,9 +60,38 @@ class CMakeTest(unittest.TestCase):
         for name in installed.COMPONENTS:
             installed.install(ROOT, SOURCES.parent, self.work / name, [name])
             headers = texts(self.work / name / "include/raftproof")
-            included = re.findall(r'^#include "(.*)"', "".join(headers.values()), re.M)
+            included = INCLUDE.findall("".join(headers.values()))
             with self.subTest(name):
                 self.assertEqual(set(included) - set(headers), set())
+
+    def test_only_the_headers_for_users_and_their_includes_are_installed(self):
+        write(self.work, {"include/raftproof/raft/of_an_earlier_version.h": ""})
+        installed.install(ROOT, SOURCES.parent, self.work)
+        headers = texts(self.work / "include/raftproof")
+        listed = (ROOT / installed.PUBLIC_HEADERS).read_text()
+        self.assertEqual(set(headers), installed.headers_in(listed))
+        self.assertLessEqual(len(headers), HEADERS_MAX)
+        needed = list(installed.headers_in(listed.partition("# Only because")[0]))
+        for header in needed:
+            needed += set(INCLUDE.findall(headers[header])) - set(needed)
+        self.assertEqual(set(headers), set(needed))
+
+    def test_each_header_that_the_manual_names_is_public(self):
+        manual = "".join(page.read_text() for page in ROOT.glob("docs/*.md"))
+        named = set(re.findall(r"\b(?:raft|harness|invariants)/[\w/]+\.h\b", manual))
+        self.assertIn("raft/cluster/node/node.h", named)
+        public = installed.headers_in((ROOT / installed.PUBLIC_HEADERS).read_text())
+        self.assertEqual([name for name in named - public if "/example/" not in name], [])
+
+    def test_only_the_same_minor_version_is_compatible(self):
+        installed.install(ROOT, SOURCES.parent, self.work / "prefix", ["core"])
+        major, minor, _ = map(int, installed.version_of(ROOT).split("."))
+        for wanted in minor - 1, minor + 1, minor:
+            write(self.work, {"CMakeLists.txt": f"""
+                cmake_minimum_required(VERSION 3.25)
+                project(Mine CXX)
+                find_package(Raftproof {major}.{wanted} REQUIRED COMPONENTS core)"""})
+            self.configure(".", f"-DCMAKE_PREFIX_PATH={self.work}/prefix", succeeds=wanted == minor)
 
     def test_only_a_linked_component_needs_its_dependencies(self):
         write(self.work, {"main.cc": "", "CMakeLists.txt": f"""

@@ -84,7 +84,7 @@ class InstallTest(unittest.TestCase):
 
     def test_a_log_on_a_disk(self):
         program = self.with_cmake(tool("clang++"), "durable",
-                                  "raft/example/start_counter.cc", "0.3.0")
+                                  "raft/example/start_counter.cc")
         for times in (1, 2):
             self.assertEqual(self.succeeds(program, self.scratch / "data"),
                              f"started {times} times\n")

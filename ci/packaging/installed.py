@@ -3,6 +3,7 @@ Bazel: static libraries, headers, and what pkg-config and CMake ask for.
 
 A component is an archive with the code of one library of raft/embed and a list
 of its headers (ci/bazel/embed.bzl), and stands on the components before it.
+Only the headers in PUBLIC_HEADERS are installed.
 """
 
 import pathlib
@@ -14,6 +15,7 @@ import typing
 from harness.support.toolchain import tool
 from harness.support.version import version_of
 
+PUBLIC_HEADERS = "raft/embed/public_headers.txt"
 ASIO_CHECK = "include/raftproof/raft/cluster/http/net/asio_version_check.h"
 
 
@@ -50,6 +52,11 @@ def filled(root: pathlib.Path, template: str, **values: str) -> str:
     return re.sub(r"@(\w+)@", lambda found: values[found[1]], text)
 
 
+def headers_in(text: str) -> set[str]:
+    """The paths in the text of PUBLIC_HEADERS, or in a part of it."""
+    return set(re.findall(r"(?m)^[^#\s]+$", text))
+
+
 def boost_version():
     return int(subprocess.run(
         (tool("clang++"), "-E", "-P", "-xc++", "-"), check=True, text=True,
@@ -75,7 +82,8 @@ def install_component(root, name, archive, headers, prefix, version):
     library = prefix / f"lib/libraftproof-{name}.a"
     library.parent.mkdir(parents=True, exist_ok=True)
     shutil.copyfile(archive, library)
-    for header in headers.read_text().split():
+    public = headers_in((root / PUBLIC_HEADERS).read_text())
+    for header in public.intersection(headers.read_text().split()):
         to = prefix / "include/raftproof" / header
         to.parent.mkdir(parents=True, exist_ok=True)
         shutil.copyfile(root / header, to)
@@ -102,6 +110,14 @@ def install_component(root, name, archive, headers, prefix, version):
               libraries=";".join([*libraries, *component.libraries])))
 
 
+def remove_stale_headers(root: pathlib.Path, folder: pathlib.Path) -> None:
+    """A header of an earlier version would not match the new libraries."""
+    public = headers_in((root / PUBLIC_HEADERS).read_text())
+    for header in folder.rglob("*.h"):
+        if header.relative_to(folder).as_posix() not in public:
+            header.unlink()
+
+
 def install(root, archives, prefix, names=tuple(COMPONENTS)):
     """Installs these components and what they stand on.
 
@@ -110,13 +126,14 @@ def install(root, archives, prefix, names=tuple(COMPONENTS)):
     """
     version = version_of(root)
     names = with_those_above(names)
+    remove_stale_headers(root, prefix / "include/raftproof")
     for name in names:
         built = archives.parents[1] / COMPONENTS[name].package
         install_component(root, name, built / f"lib{name}_archive.a",
                           built / f"{name}_archive.headers", prefix, version)
     folder = prefix / "lib/cmake/Raftproof"
     write(folder / "RaftproofConfig.cmake", filled(root, "config.cmake"))
-    major = version.split(".")[0]
+    major, minor, _ = version.split(".")
     write(folder / "RaftproofConfigVersion.cmake",
-          filled(root, "version.cmake", version=version, major=major))
+          filled(root, "version.cmake", version=version, major=major, minor=minor))
     return names

@@ -2,4 +2,3 @@
 #pragma once
 
 #include "harness/backends/node/workload.h"  // IWYU pragma: export
-#include "harness/strategy/random.h"         // IWYU pragma: export

@@ -7,10 +7,16 @@ function(_raftproof_install_template template folder file)
           DESTINATION "lib/${folder}" COMPONENT headers)
 endfunction()
 
-# `base` is the component that `name` depends on, or empty.
-function(_raftproof_install name base headers)
+# `base` is the component that `name` depends on, or empty. Of its `files`, the
+# public headers are installed.
+function(_raftproof_install name base files)
   install(TARGETS raftproof-${name} ARCHIVE DESTINATION lib COMPONENT archives)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS embed/public_headers.txt)
+  file(STRINGS embed/public_headers.txt headers REGEX "^[^#]")
   foreach(header IN LISTS headers)
+    if(NOT header IN_LIST files)
+      continue()
+    endif()
     cmake_path(GET header PARENT_PATH folder)
     install(FILES "${root}/${header}" DESTINATION "include/raftproof/${folder}"
             COMPONENT headers)
@@ -25,6 +31,7 @@ function(_raftproof_install name base headers)
     set(before "include(\"\${CMAKE_CURRENT_LIST_DIR}/Raftproof-${base}.cmake\")")
   else()
     set(major ${PROJECT_VERSION_MAJOR})
+    set(minor ${PROJECT_VERSION_MINOR})
     _raftproof_install_template(config.cmake cmake/Raftproof RaftproofConfig.cmake)
     _raftproof_install_template(version.cmake cmake/Raftproof
                                 RaftproofConfigVersion.cmake)
