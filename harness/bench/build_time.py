@@ -53,13 +53,10 @@ def measure(commit: str, job: str) -> tuple[float, float]:
                         ("git", "checkout", "--quiet", commit), ("ci/setup",)):
             if run(clone, *command):
                 sys.exit(f"ci/build_time: `{' '.join(command)}` failed")
-        # Up to 0.6.0, a campaign built the whole program.
-        is_whole = "campaign_raftproof" not in (clone / "harness/BUILD.bazel").read_text()
-        words = [word.replace(":campaign_", ":") if is_whole else word for word in JOBS[job]]
         run(clone, "bazel", "shutdown")
         cpu, start = cpu_seconds(), time.monotonic()
         try:
-            if run(clone, *words, *NO_CACHE):
+            if run(clone, *JOBS[job], *NO_CACHE):
                 sys.exit(f"ci/build_time: the job '{job}' failed at {commit}")
             elapsed = time.monotonic() - start
             # The server's time is counted when it ends.

@@ -65,13 +65,12 @@ def fill(cluster: Cluster, size: int) -> int:
     return keys
 
 
-def check_store(writing_server: str, server: str, size: int) -> None:
-    """`writing_server` fills a store. `server` restarts it and adds a member."""
+def check_store(server: str, size: int) -> None:
+    """Fills a store, restarts it and adds a member."""
     with tempfile.TemporaryDirectory() as scratch:
-        cluster = Cluster(writing_server, scratch, 1, FLAGS)
+        cluster = Cluster(server, scratch, 1, FLAGS)
         try:
             keys = fill(cluster, size)
-            cluster.server = server
             cluster.start(1)
             await_member(cluster, 1, "the restart", "keys", keys)
             check_memory(cluster, 1, "the restart", size)

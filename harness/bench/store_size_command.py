@@ -7,7 +7,6 @@ in $TMPDIR.
                new member up to date
     stream     a store of 3 GiB restarts and brings a new member up to date;
                peak memory is at most 1.3 times the steady state
-    release    the same for a store of 2.1 GiB that release 0.3.0 has written
     synthetic  a generated state of 5 GiB is saved, restored and transferred
     on-disk    a state of 1 GiB on disk is copied only for a new member, and a
                restart reads less than 5% of it
@@ -25,12 +24,11 @@ import sys
 from collections.abc import Callable
 
 from harness.bench import large_store, store_size
-from harness.compat import upgrade_command
 from harness.support import building, children
 from raft.example.kv_server import processes
 
-CHECKS = ("writes", "limit", "stream", "release", "synthetic", "on-disk")
-DEFAULT_MIB = {"stream": 3072, "release": 2150, "synthetic": 5120, "on-disk": 1024}
+CHECKS = ("writes", "limit", "stream", "synthetic", "on-disk")
+DEFAULT_MIB = {"stream": 3072, "synthetic": 5120, "on-disk": 1024}
 PACKAGE = "//raft/example/kv_server"
 
 
@@ -60,10 +58,7 @@ def prepare(name: str, options: argparse.Namespace) -> Callable[[], None]:
         return lambda: store_size.check_writes(server)
     if name == "limit":
         return lambda: store_size.check_limit(server)
-    writer = server
-    if name == "release":
-        writer = options.old or str(upgrade_command.build_release("0.3.0"))
-    return lambda: large_store.check_store(writer, server, size)
+    return lambda: large_store.check_store(server, size)
 
 
 def parse() -> argparse.Namespace:
@@ -73,12 +68,10 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--only", choices=CHECKS, metavar="CHECK",
                         help="run only this check")
     parser.add_argument("--mib", type=int, metavar="N",
-                        help="the size for stream, release, synthetic and on-disk, "
+                        help="the size for stream, synthetic and on-disk, "
                         "in MiB")
     parser.add_argument("--server", type=program, metavar="FILE",
                         help="use this kv_server instead of building one")
-    parser.add_argument("--old", type=program, metavar="FILE",
-                        help="the same for the kv_server of release 0.3.0")
     parser.add_argument("--state-test", type=program, metavar="FILE",
                         help="the same for large_state_test")
     options = parser.parse_args()
