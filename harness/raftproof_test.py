@@ -382,7 +382,7 @@ def writes_into_what_is_no_file():
         expect(raftproof(*arguments, TEMPORARY), 2, ": Is a directory")
     assert (TEMPORARY / "link.story.txt").read_text() == story
     expect(raftproof("view", trace, "--html", trace), 2,
-           "the page would overwrite the trace")
+           "not an earlier report; refusing to overwrite it")
     assert not (TEMPORARY / "pipe.story.txt").exists()
 
 
@@ -502,6 +502,7 @@ def a_count_is_compared_only_for_the_search_that_it_describes():
         expect(explore(wrong, f"{more} --states 9 --checkpoint {file}"), 3,
                "undecided")
         expect(explore(wrong, f"{more} --resume {file}"), code, text)
+        file.unlink(missing_ok=True)
 
 
 # What it counts, with a checkpoint in the middle or without.
@@ -512,8 +513,12 @@ def goes_on_with_an_exploration_from_its_checkpoint():
     whole = json.loads(raftproof(*explore)[1])
     limit = str(whole["states"] // 2)
     expect(raftproof(*explore, "--states", limit, "--checkpoint", file), 3,
-           '"verdict":"undecided"')
-    cut.write_bytes(file.read_bytes()[:-9])
+           '"verdict":"inconclusive"')
+    saved = file.read_bytes()
+    expect(raftproof(*explore, "--states", "9", "--checkpoint", file), 2,
+           "continue it with --resume")
+    assert file.read_bytes() == saved
+    cut.write_bytes(saved[:-9])
     expect(raftproof(*explore, "--resume", cut), 2,
            "cut: the checkpoint is truncated or corrupt\n")
     expect(raftproof(*explore, "--set", "drops=1", "--resume", file), 2,
@@ -522,7 +527,7 @@ def goes_on_with_an_exploration_from_its_checkpoint():
            "--checkpoint-every needs --checkpoint\n")
     code, text = raftproof(*explore, "--resume", file)
     resumed = json.loads(text)
-    for count in ("verdict", "states", "transitions", "depth", "levels"):
+    for count in ("reason", "states", "transitions", "depth", "levels"):
         assert resumed[count] == whole[count], f"{count} differs: {text}"
     assert code == 0 and whole["states"] > 256, whole
 

@@ -50,7 +50,7 @@ class ServerTest(unittest.TestCase):
         reached, missed, shares = set(), set(), {}
         for seed in range(1, 121, 10):
             report = self.search(0, "--seed", seed, "--runs", 10)
-            self.assertEqual((report["ignored"], report["undecided_histories"]), ([], 0))
+            self.assertEqual((report["ignored"], report["search"]["undecided_histories"]), ([], 0))
             reached |= {goal for goal, count in report["milestones"].items() if count}
             shares |= {name: row["max"] for name, row in report["measured"].items()
                        if "bound" in name}

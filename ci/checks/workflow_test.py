@@ -38,7 +38,7 @@ COUNTED = """#include <cstring>
 int main(int, char** words) {
   if (!words[1]) return 1;
   if (!strcmp(words[1], "explain")) {
-    std::cout << R"({"strategies": [{"name": "calm"}]})";
+    std::cout << R"({"strategies": [{"name": "calm"}], "program": {}})";
   }
 }
 """
@@ -117,7 +117,7 @@ class Host:
             if name.endswith("_fuzz"):
                 fake_fuzzer.write(self.folder / "built" / name)
             else:
-                fake_raftproof.write(self.folder / "built" / name, guides=True)
+                fake_raftproof.write(self.folder / "built" / name, explores=True)
             os.symlink(self.folder / "bin/counted",
                        self.folder / "covered" / name)
 

@@ -6,6 +6,7 @@ import pathlib
 from collections.abc import Iterable
 
 from ci.refreshing.changes import OUT, Changes, name_of
+from harness.campaign.engines.models import COMPLETE, VIOLATION, end_of
 from harness.mutation.explore import header, with_values
 from harness.mutation.mutant_programs import NoReport, Raftproof, Report
 
@@ -29,11 +30,11 @@ def recount(changes: Changes, library: Raftproof, models: Iterable[pathlib.Path]
         except NoReport as error:
             changes.failures.append(f"{name_of(model)}: {error}")
             continue
-        if report["verdict"] == "fell":
+        if end_of(report) == VIOLATION:
             changes.failures.append(
                 f"{name_of(model)}: {report['violation']['invariant']} is violated: "
                 f"ci/raftproof replay {report['trace']}")
-        elif report["verdict"] != "all":
+        elif end_of(report) != COMPLETE:
             changes.needs_repair(model, f"not counted: {report['reason']}")
         elif report["missed_goals"]:
             changes.failures.append(

@@ -66,7 +66,7 @@ class Traces:
         """Replaces the trace, or returns why the candidate is no substitute."""
         old, new = trace.read_text(), candidate.read_text()
         report = self.library.report("replay", "--ignore-fingerprints", candidate)
-        if report["violation"] and report["inside_atlas"]:
+        if report["violation"] and not report["outside_fault_model"]:
             OUT.mkdir(parents=True, exist_ok=True)
             self.changes.failures.append(
                 f"the library violates {report['violation']['invariant']}: ci/raftproof "

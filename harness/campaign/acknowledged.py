@@ -7,9 +7,7 @@ from collections.abc import Collection
 from typing import Any
 
 from harness.campaign import falls
-from harness.campaign.coarse_keys import ANY_EXCEPTION, with_log
 from harness.campaign.fixes import Status
-from harness.campaign.keys.signatures_030 import upgraded
 
 Records = dict[str, dict[str, Any]]
 # Longer signatures may contain #, so they cannot have a comment on their line.
@@ -25,7 +23,7 @@ class Acknowledged:
             lines = self.path.read_text(encoding="utf-8-sig").splitlines()
         except (OSError, UnicodeDecodeError) as error:
             raise argparse.ArgumentTypeError(f"cannot read {path}: {error}") from None
-        self.lines = {upgraded(line.strip()) for line in lines}
+        self.lines = {line.strip() for line in lines}
         self.lines |= {found[1] for found in map(COMMENTED.match, lines) if found}
 
     def failing(self, stored: Records, red: Records, seen: Collection[str],
@@ -36,14 +34,10 @@ class Acknowledged:
             statuses.get(name) not in (None, Status.PASSES, Status.UNAVAILABLE)
             and falls.state(record) != falls.FIXED)}
         return {name: record for name, record in (red | remaining).items()
-                if not self.lines & set(aliases(record, stored))}
+                if not self.lines & set(aliases(record))}
 
 
-def aliases(record: dict[str, Any], stored: Records) -> list[str]:
+def aliases(record: dict[str, Any]) -> list[str]:
     """The lines that acknowledge a violation."""
-    signatures = [record["signature"], with_log(record["signature"]), *record.get("former", ())]
-    # Without the old store, nothing shows which exceptions an old line meant.
-    if record["signature"].startswith(ANY_EXCEPTION) and not any(
-            ANY_EXCEPTION in (one["signature"], *one.get("former", ())) for one in stored.values()):
-        signatures.append(ANY_EXCEPTION)
+    signatures = [record["signature"], *record.get("former", ())]
     return [*map(str.strip, signatures), *map(falls.name_of, signatures)]

@@ -22,7 +22,7 @@ def program_of(run: Record) -> str:
 
 def plan_of(run: Record) -> tuple[int, int, str]:
     """The seed, the number of shards and the CI run."""
-    return run["start"], run["shard"][1], run.get("ci_run", "")
+    return run["start"], run["shard"][1], run["ci_run"]
 
 
 def belong_together(a: Record, b: Record) -> bool:
@@ -46,7 +46,7 @@ def of_latest_campaign(stored: Iterable[Record]) -> list[Record]:
     ordered = sorted(stored, key=lambda run: run["began"])
     if not ordered:
         return []
-    latest = ([run for run in ordered if ci_run() and run.get("ci_run") == ci_run()] or ordered)[-1]
+    latest = ([run for run in ordered if ci_run() and run["ci_run"] == ci_run()] or ordered)[-1]
     together = [run for run in ordered if belong_together(run, latest)]
     # An attempt with another program says nothing about the code of a shard's last one.
     programs = {run["shard"][0]: program_of(run) for run in together}

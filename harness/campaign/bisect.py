@@ -9,6 +9,7 @@ from harness.campaign.build import RAFTPROOF, SERVER_SIMULATION
 from harness.campaign.engines import targets
 from harness.campaign.engines.fuzzers import Fuzzer
 from harness.campaign.program import Program, needs_servers
+from harness.campaign.store import Refused
 from harness.support.paths import CACHE, ROOT
 
 TREE = CACHE / "bisect"
@@ -76,27 +77,33 @@ class Tree:
         return pathlib.Path(TREE, "bazel-bin", label[2:].replace(":", "/"))
 
 
+def program_at(tree, commit, label):
+    """The Program of this commit. Raises Unbuilt, also if it is too old."""
+    try:
+        return Program(tree.built(commit, label))
+    except Refused as refused:
+        raise Unbuilt(str(refused)) from None
+
+
 def falls_at(tree, commit, record, path):
     """Whether a trace or an input of a fall falls with what is built of this
     commit. Raises Unbuilt."""
     if record["kind"] == "schedule":
         # As for tests, whose builds a cache may have.
         label = SERVER_SIMULATION if needs_servers(path) else RAFTPROOF
-        program = Program(tree.built(commit, label))
+        program = program_at(tree, commit, label)
         return falls_with(program, path, record["signature"].split(":")[0])
     name = targets.replayer_of(record)
     label = targets.targets().get(targets.target_of(name))
     if not label:
         raise Unbuilt(f"the fuzz target {name} does not exist")
-    # Commits before release 0.7.0 lack the cluster targets' own configurations.
-    binary = tree.built(commit, label,
-                        targets.config_of(name).replace("-cluster", ""))
+    binary = tree.built(commit, label, targets.config_of(name))
     return Fuzzer(name, binary, None, None).signature_under(path) == record[
         "signature"]
 
 
 def falls_with(program, trace, invariant):
-    """Whether it falls there; older programs know less of a report."""
+    """Whether it falls there."""
     report = program.replay(trace)
     if report is None:
         raise Unbuilt("that build cannot replay the trace")

@@ -23,7 +23,7 @@ OF_SEVERAL_SYMPTOMS = (
     "progress: leader_behind.not_committed",
 )
 # Up to release 0.7.0, a subject without `log` had the signatures of one with it.
-# harness/backends/subject/rules.cc has the same table.
+# harness/trace/older_traces.cc has the same table, for traces.
 WITH_LOG = {
     "progress: member_behind.lacks_commands.": "progress: member_behind.not_replicated.",
     "progress: write_unanswered.never_applied": "progress: write_unanswered.not_appended",

@@ -82,7 +82,7 @@ def confirm(store: Store, program: Any, campaign: Any, statuses: dict[str, Statu
             actions = campaign.actions_on[backend_of(store, text_of_traces(store, name))]
             campaign.note("missed", violation=name, actions=actions)
             later = [run for run in (store.runs() | {campaign.name: campaign.record()}).values()
-                     if name in run.get("missed", ()) and not falls.occurred_since(record, run["began"])]
+                     if name in run["missed"] and not falls.occurred_since(record, run["began"])]
             # Campaigns with the same --seed may have made the same runs.
             intervals = [interval for run in later for interval in run["seeds"]]
             distinct = seeds.count(seeds.merged(intervals)) / max(seeds.count(intervals), 1)

@@ -6,7 +6,6 @@ from typing import Any
 
 from harness.campaign import falls, occurrences
 from harness.campaign.engines.strategies import CORE, NODE, SERVER
-from harness.campaign.keys.signatures_030 import upgraded
 from harness.campaign.store import Store
 from harness.support.stored_traces import field, is_of_servers, is_of_the_node
 
@@ -35,7 +34,7 @@ def replay(program: Any, trace: pathlib.Path, signature: str) -> Status:
     if (report := program.replay(trace)) is None:
         return Status.BROKEN
     if report["violation"]:
-        return compare(signature, upgraded(report["violation"]["signature"]))
+        return compare(signature, report["violation"]["signature"])
     if report.get("masked"):
         return Status.MASKED
     if report.get("lacks_check"):

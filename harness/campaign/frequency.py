@@ -11,7 +11,6 @@ from typing import Any
 from harness.campaign import falls
 from harness.campaign.engines.strategies import NODE, SERVER, drive_of
 from harness.campaign.fixes import backend_of, text_of_traces
-from harness.campaign.keys.signatures_030 import upgraded
 from harness.campaign.store import Store
 from harness.support.stored_traces import field
 
@@ -47,7 +46,7 @@ def count(program: Any, words: Sequence[object], seconds: float) -> tuple[int, d
         report = program.ask("run", *words, "--no-minimize", "--out", folder,
                              seconds=60 + 10 * seconds) or {"runs": 0, "violations": []}
     # `times` may include one run of calls alone, which `runs` does not.
-    return report["runs"], {falls.name_of(upgraded(row["signature"])): min(row["times"], report["runs"])
+    return report["runs"], {falls.name_of(row["signature"]): min(row["times"], report["runs"])
                             for row in report["violations"]}
 
 

@@ -76,16 +76,16 @@ class LeftOut:
         self.cut_short: set[str] = set()
         self.unused: Record = {}  # By engine, the settings that it cannot use.
         for run in runs:
-            self.cut_short.update(run.get("cut_short", ()))
-            self.unused.update(run.get("ineffective", {}))
+            self.cut_short.update(run["cut_short"])
+            self.unused.update(run["ineffective"])
             self.models.update(run.get("incomplete_models", ()))
-            for name, more in run.get("backends", {UNKNOWN: run}).items():
+            for name, more in run["backends"].items():
                 add(self.backends, name, more)
-            offered.update(dict.fromkeys(run.get("offered", ())))
+            offered.update(dict.fromkeys(run["offered"]))
             # The builds of a fuzz target count as one engine.
             used.update(name.partition("-")[0]
                         for name, row in run["engines"].items()
-                        if row["runs"] or row["actions"] or row["died"] or row.get("calls"))
+                        if row["runs"] or row["actions"] or row["died"] or row["calls"])
             started.update(name.partition("-")[0] for name in run["engines"])
         self.fuzzers = sorted(name for name in started - used if name.endswith("_fuzz"))
         self.engines = [name for name in offered if name not in {*used, *self.fuzzers}]

@@ -14,16 +14,16 @@ from harness.campaign.store import (INPUTS, SETTINGS, Refused, check_format,
 from harness.campaign.subject_name import is_exact, subject_of
 
 
-def merge_records(store, other):
-    """Returns the new names of the violations that 0.3.0 stored."""
+def merge_records(store, other, is_current):
+    """Converts those of an older format. Returns the new names of violations."""
     renamed = {}
     for record in read_others(store, other / "falls"):
-        record = migration.upgraded_record(record)
+        record = record if is_current else migration.upgraded_record(record)
         store.add_fall(record)
         renamed |= dict.fromkeys(falls.former_names(record),
                                  falls.name_of(record["signature"]))
     for record in read_others(store, other / "runs"):
-        store.add_run(record)
+        store.add_run(record if is_current else migration.upgraded_run(record))
     for record in read_others(store, other, "seen.json"):
         store.add_seen(record["seen"])
     for record in read_others(store, other / guides.FOLDER):
@@ -70,11 +70,11 @@ def merge(store, other):
         raise Refused(f"{other}: not a campaign store")
     if other.resolve() == store.path.resolve():
         raise Refused(f"{other}: a store cannot be merged with itself")
-    check_format(other)
+    is_current = check_format(other)
     if subject_of(other) or has_results(other):
         subject.claim(store, subject_of(other), is_exact(other))
     recover(store, other)
-    merge_exhibits(store, other, merge_records(store, other))
+    merge_exhibits(store, other, merge_records(store, other, is_current))
     merge_inputs(store, other)
 
 

@@ -1,7 +1,8 @@
-"""Moves the violations that earlier releases stored to their current keys.
+"""Converts the records of an older store, once, when it is opened or merged.
 
-Only the files in falls/ change. A migrated record lists its previous
-signatures, so its previous names still find it.
+Violations move to their current keys, and list their previous signatures, so
+that their previous names still find them. Campaigns get the keys that they
+lack. Keys that only a replay can refine are left to coarse_keys.py.
 """
 
 import contextlib
@@ -10,7 +11,7 @@ import pathlib
 from collections.abc import Callable
 from typing import Any
 
-from harness.campaign import falls, records
+from harness.campaign import falls, goals, records, runs
 from harness.campaign.keys.signatures_030 import upgraded
 
 Record = dict[str, Any]
@@ -23,6 +24,26 @@ def upgraded_record(record: Record) -> Record:
     return (
         record if signature == record["signature"] else moved(record, signature)
     )
+
+
+def upgraded_run(run: Record) -> Record:
+    """Fills in the keys of runs.fold that earlier releases did not write."""
+    engines = {
+        name: dict.fromkeys(("edges", *runs.COUNTS), 0) | row
+        for name, row in run["engines"].items()
+    }
+    counted = {key: run[key] for key in ("milestones", "could")}
+    return {
+        "backends": {goals.UNKNOWN: counted | {"ignored": []}},
+        "searched": any(row["runs"] or row["actions"] for row in engines.values()),
+        "offered": [],
+        "ci_run": "",
+        "until_violation": False,
+        "cut_short": [],
+        **{key: {} for key in ("ineffective", "missed", "clusters", "inconclusive")},
+        **run,
+        "engines": engines,
+    }
 
 
 def moved(record: Record, signature: str) -> Record:
@@ -66,12 +87,16 @@ def migrate_one(path: pathlib.Path, record: Record, read: Reader) -> None:
 
 
 def migrate(store: pathlib.Path, read: Reader) -> None:
-    """Ignores the store's format number, because files of 0.3.0 may have been
-    copied into a newer store."""
+    """It can be repeated. It skips a damaged record, which the store reports
+    when a command needs it."""
     with records.locked(store / "work/lock"):
         for path in sorted(store.glob("falls/*.json")):
-            # The store reports a damaged record when a command needs it.
             with contextlib.suppress(records.Damaged, FileNotFoundError):
                 record = records.read(path)
                 if (new := upgraded_record(record)) is not record:
                     migrate_one(path, new, read)
+        for path in sorted(store.glob("runs/*.json")):
+            with contextlib.suppress(records.Damaged, FileNotFoundError):
+                run = records.read(path)
+                if (new := upgraded_run(run)) != run:
+                    records.write(path, new)

@@ -1,6 +1,5 @@
 """The program `raftproof`, as campaigns ask it, and which build of it it is."""
 
-import contextlib
 import functools
 import json
 import os
@@ -14,9 +13,10 @@ from typing import Any
 
 from harness.campaign import called, records
 from harness.campaign.build import server_simulation
+from harness.campaign.store import Refused
 from harness.support.installation import HAS_CHECKOUT, installed_commit
 from harness.support.paths import ROOT
-from harness.support.ran import Ran, call
+from harness.support.ran import call
 from harness.support.stored_traces import field, is_of_servers, is_of_the_node, stripped
 
 CALLED = called.RAFTPROOF
@@ -25,6 +25,8 @@ MINIMIZE_SECONDS = 30
 # Slurm jobs set this variable: the checkout may change while they are queued.
 PINNED_COMMIT = "RAFTPROOF_PINNED_COMMIT"
 SUMS = {}
+# The reports of these releases lack keys that campaigns read.
+TOO_OLD = re.compile(r"raftproof 0\.[0-7]\.")
 
 
 def commit():
@@ -61,26 +63,24 @@ def needs_servers(word):
 
 
 def last_json(output: bytes) -> Any:
-    """A command's report. Up to release 0.6.0, a state machine's own output may
-    precede it on the same line. Raises ValueError."""
-    line = output.decode(errors="replace").rstrip().rpartition("\n")[2]
-    for start in re.finditer("{", line):
-        with contextlib.suppress(ValueError):
-            return json.loads(line[start.start():])
-    raise ValueError("no JSON report")
+    """A command's report, which a user's code may precede with lines of its own
+    before `main`. Raises ValueError."""
+    return json.loads(output.decode(errors="replace").rstrip().rpartition("\n")[2])
 
 
 class Program:
-    """Raises OSError if there is none."""
+    """Raises OSError if there is none, and Refused if it is too old."""
 
     def __init__(self, path):
         self.path = pathlib.Path(path).resolve()
         self.called = shlex.split(called.from_here(CALLED))[0]
-        self.helps = {}
         self.build = build_of(self.path)
         # Its reports say what it was built from.
         os.environ["RAFTPROOF_COMMIT"] = self.build["commit"]
         self.build["version"] = self.version()
+        if TOO_OLD.match(self.build["version"]):
+            raise Refused(f"{self.path} is {self.build['version']}; rebuild it with "
+                          "release 0.8.0 or later")
         if " with " in self.build["version"] and self.has_state_machine:
             # Our commit does not identify the user's code.
             self.build |= {"commit": "", "state_machine": True}
@@ -90,16 +90,16 @@ class Program:
                         stdout=subprocess.PIPE).stdout.strip()
 
     @functools.cached_property
-    def explained(self) -> Ran:
-        """The result of `explain --json`, without a subject."""
-        return call(self.path, "explain", "--json", seconds=10)
-
-    @functools.cached_property
     def facts(self) -> dict[str, Any]:
+        """The report of `explain --json`, without a subject. Raises Refused."""
         try:
-            return last_json(self.explained.output.encode())
+            facts = last_json(call(self.path, "explain", "--json", seconds=10).output.encode())
         except ValueError:
-            return {}
+            facts = None
+        if not isinstance(facts, dict) or not {"program", "strategies"} <= facts.keys():
+            raise Refused(f"{self.path}: `explain --json` does not describe it; is this a "
+                          "raftproof program of release 0.8.0 or later?")
+        return facts
 
     @property
     def has_state_machine(self) -> bool:
@@ -111,16 +111,11 @@ class Program:
 
     @property
     def stop_signal(self) -> signal.Signals:
-        """Ends a search after its current action, if the program has such a signal."""
-        return signal.Signals[self.facts.get("program", {}).get("stop_signal", "SIGTERM")]
+        """Ends a search after its current action."""
+        return signal.Signals[self.facts["program"]["stop_signal"]]
 
     def takes(self, command: str, option: str) -> bool:
-        if "program" in self.facts:
-            return option in self.facts["program"]["options"].get(command, ())
-        # Release 0.6.0 and earlier name their options only in their help.
-        if command not in self.helps:
-            self.helps[command] = call(self.path, command, "--help", seconds=10).output
-        return option in re.findall(r"--[\w-]+", self.helps[command])
+        return option in self.facts["program"]["options"].get(command, ())
 
     def build_for(self, *words):
         """The build that runs with these arguments. A change of the transport

@@ -32,7 +32,7 @@ def engines(campaign):
     parts = {kind: sum(map(shares.get, names)) for kind, names in kinds.items()}
     for kind in sorted(parts, key=lambda kind: -parts[kind]):
         yield kind, f"{parts[kind]:.0%}", work.total_of(
-            campaign.rows.get(name, {}) for name in kinds[kind])
+            campaign.rows[name] for name in kinds[kind] if name in campaign.rows)
 
 
 def table(campaign):

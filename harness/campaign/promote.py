@@ -22,7 +22,7 @@ def promote_trace(program, trace, as_name, folder=None):
         raise Unfit("the trace cannot be replayed")
     if report["violation"]:
         raise Unfit(FALLS)
-    folder = folder or TRACES.with_name("traces" if report["inside_atlas"] else "beyond")
+    folder = folder or TRACES.with_name("beyond" if report["outside_fault_model"] else "traces")
     to = folder / f"{as_name}.textproto"
     if to.exists():
         raise Unfit(f"{to.name} already exists; choose another name with --as")

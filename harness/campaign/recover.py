@@ -4,7 +4,7 @@ engines had written. Nothing of that is lost."""
 import fcntl
 import re
 
-from harness.campaign import firsts, records, runs
+from harness.campaign import firsts, migration, records, runs
 from harness.campaign.store import SCHEDULES, UNSORTED
 
 LEFT = [(re.compile(pattern), folder) for pattern, folder in (
@@ -56,7 +56,8 @@ def recover(store, other=None):
             store.say(f"{journal}: skipped {damaged} of {damaged + len(lines)} "
                       "lines as truncated or corrupt")
         if lines and lines[0]["is"] == "begin":
-            run = runs.fold(lines)
+            # An earlier release may have written the journal.
+            run = migration.upgraded_run(runs.fold(lines))
             store.add_run(run)
             for line in lines:
                 if line.get("seen"):

@@ -15,7 +15,7 @@ FULL_DISK = "a full disk"  # Why a campaign was interrupted.
 UNFINISHED = "unfinished"  # It runs still, or was killed.
 
 
-# What an engine's row adds up. Older records lack those from "replays" on.
+# What an engine's row adds up.
 COUNTS = ("runs", "actions", "new", "died", "replays", "histories", "calls", "states",
           "models")
 
@@ -104,7 +104,7 @@ def fold(journal):
 
 
 def total(run, what):
-    return sum(row.get(what, 0) for row in run["engines"].values())
+    return sum(row[what] for row in run["engines"].values())
 
 
 def join(a, b):

@@ -59,9 +59,6 @@ class Slice:
         if self.engine.stop_signal != signal.SIGTERM:
             self.finishing = time.monotonic()
             self.process.send_signal(self.engine.stop_signal)
-        # An isolated run of an older release takes SIGTERM even in a deadlock.
-        elif "--isolate" in self.command:
-            self.finishing = time.monotonic()
         else:
             self.stop()
 

@@ -36,8 +36,8 @@ from harness.campaign.subject_name import subject_of
 from harness.support.installation import DEFAULT_STORE
 
 USUAL = DEFAULT_STORE
-FORMAT = 2
-OLDER_FORMATS = (1,)  # migration.py converts these.
+FORMAT = 3
+OLDER_FORMATS = (1, 2)  # migration.py converts these.
 KEPT = 4  # Traces or inputs of a fall: the shortest, and three others.
 FULL = 2**16  # Bytes that are left.
 UNSORTED = "unsorted"
@@ -66,17 +66,19 @@ def usable_folder(path):
 
 
 def check_format(path):
-    """Raises Refused if a store there is of another version than this."""
+    """Whether a store there has today's format. Raises Refused if it has an
+    unknown one."""
     try:
         said = (path / "format").read_text().split()
     except FileNotFoundError:
-        return
+        return False
     except (OSError, UnicodeDecodeError) as error:
         raise Refused(f"{path}/format: {error}")
     if said not in [["raftproof-campaigns", str(version)]
                     for version in (FORMAT, *OLDER_FORMATS)]:
         raise Refused(f"{path}: expected a store of version {FORMAT} or older, "
                       f"not '{' '.join(said)[:60]}'")
+    return said[1] == str(FORMAT)
 
 
 def has_results(path):
@@ -96,14 +98,16 @@ class Store:
         if read and not (self.path / "format").exists():
             raise Refused(f"{self.path}: not a campaign store")
         usable_folder(self.path)
-        check_format(self.path)
+        is_current = check_format(self.path)
         for name in ("falls", "runs", *INPUTS, "work"):
             (self.path / name).mkdir(exist_ok=True)
         # A store may lie in a repository: what is this machine's stays out.
         records.write_whole(self.path / "work/.gitignore", "*\n")
+        if not is_current:
+            migration.migrate(self.path, self.read)
+        # Last, so that the next command finishes an interrupted migration.
         records.write_whole(self.path / "format",
                             f"raftproof-campaigns {FORMAT}\n")
-        migration.migrate(self.path, self.read)
 
     def option(self, violation=None):
         """What commands need to be told to find it."""

@@ -8,7 +8,6 @@ the command line.
 import argparse
 import json
 import pathlib
-import re
 import secrets
 import subprocess
 import time
@@ -67,9 +66,6 @@ class SubjectProgram(Program):
         self.is_exact = "implementation" in facts
         self.implementation = (one_line(facts["implementation"])
                                if self.is_exact else self.guessed)
-        # --program may name that release. It has no `replay --regression`, and
-        # cannot ignore a signature.
-        self.is_040 = bool(re.search(r"\b0\.4\.0\b", self.build["version"]))
         # Nothing shows whether the subject's code has changed, so each campaign
         # counts as a new build. A stored trace that passes is then "fixed".
         self.build = {"sum": secrets.token_hex(8), "commit": "",

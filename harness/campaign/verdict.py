@@ -67,11 +67,6 @@ def fails(night: list[Record], name: str, record: Record) -> bool:
         record, [run["campaign"] for run in night]))
 
 
-def has_searched(run: Record) -> bool:
-    # Records of release 0.6.0 and earlier lack the key.
-    return bool(run.get("searched", runs.total(run, "runs") or runs.total(run, "actions")))
-
-
 def ranges(numbers: list[int]) -> str:
     """Sorted numbers, like `1, 3-9`."""
     groups = [[number for _, number in group] for _, group in
@@ -91,9 +86,9 @@ def gaps_in_the_plan(last: list[Record], planned: Collection[int]) -> Iterator[s
     for how, why in ((runs.UNFINISHED, "killed, or still running"), (runs.INTERRUPTED, "interrupted")):
         if shards := [run for run in last if run["how"] == how]:
             yield f"{subject(shards)} did not finish ({why})"
-    if not any(map(has_searched, last)):
+    if not any(run["searched"] for run in last):
         yield NO_ACTION
-    elif idle := [run for run in last if run["how"] == runs.DONE and not has_searched(run)]:
+    elif idle := [run for run in last if run["how"] == runs.DONE and not run["searched"]]:
         yield f"{NO_ACTION} in {subject(idle)}"
 
 
@@ -110,8 +105,8 @@ def hidden_by(last: list[Record], known: Collection[str]) -> Iterator[str]:
     backends: Record = {}
     for run in last:
         # A subject's search continues after a known violation.
-        if not run.get("until_violation") and "subject" not in run["build"]:
-            for name, more in run.get("clusters", {}).items():
+        if not run["until_violation"] and "subject" not in run["build"]:
+            for name, more in run["clusters"].items():
                 runs.add_clusters(backends, "", more)
                 runs.add_clusters(backends, f" of the {name}", more)
     for where, total in backends.items():
@@ -129,12 +124,12 @@ def defects_of(last: list[Record], damaged: Collection[str]) -> Iterator[str]:
         yield wording.damage(damaged)
     if not last:
         yield "the store has no campaign"
-    elif attempts.ci_run() and last[-1].get("ci_run") != attempts.ci_run():
+    elif attempts.ci_run() and last[-1]["ci_run"] != attempts.ci_run():
         yield "no campaign started in this CI run, so these results are older"
     if died := {name for run in last for name, row in run["engines"].items() if row["died"]}:
         yield f"an engine failed: {', '.join(sorted(died))}"
     yield from sorted({f"engine {name}: {why}" for run in last
-                       for name, why in run.get("inconclusive", {}).items() if name not in died})
+                       for name, why in run["inconclusive"].items() if name not in died})
     left_out = goals.LeftOut(last)
     if never := sorted({gap.goal for gap in left_out.required()}):
         yield (f"{wording.count(len(never), 'required coverage goal')} "

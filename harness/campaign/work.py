@@ -22,7 +22,7 @@ EVENTS = {"write acknowledged": "Writes acknowledged", "read answered": "Reads a
 def total_of(rows: Iterable[Record]) -> Record:
     total = dict.fromkeys(("slices", "seconds", "falls", "edges", *runs.COUNTS), 0)
     for row in rows:
-        edges = max(total["edges"], row.get("edges", 0))
+        edges = max(total["edges"], row["edges"])
         goals.add_counts(total, row)
         total["edges"] = edges
     return total

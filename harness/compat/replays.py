@@ -48,7 +48,7 @@ def replay(programs: Programs, folder: pathlib.Path, name: str, *options: str) -
         whole=report["actions_in_trace"] == actions and not report["differs_at"]
         and not (report["fingerprints_compared"] and report["contradictions"])
         and (bool(violation) or report["actions"] == actions),
-        is_bug=bool(violation) and report["inside_atlas"]
+        is_bug=bool(violation) and not report["outside_fault_model"]
         and program == "raftproof" and backend != "subject")
 
 

@@ -148,9 +148,6 @@ nlohmann::json JsonOf(const Model& model, const Exploration& found,
               const std::vector<std::string>& missed_goals) {
   const ExploreCounts& c = found.counts;
   nlohmann::json report = {
-      {"verdict", found.end == Exploration::End::kAll    ? "all"
-                  : found.end == Exploration::End::kFell ? "fell"
-                                                         : "undecided"},
       {"reason", found.reason},
       {"depth_bound", found.depth_bound},
       {"states", c.states},

@@ -26,6 +26,7 @@ import re
 import subprocess
 import sys
 
+from harness.campaign.engines.models import COMPLETE, UNDECIDED, VIOLATION, end_of
 from harness.mutation.mutant_programs import (LABEL, MutantPrograms, NoReport,
                                               Raftproof)
 from harness.mutation.planted_bugs import planted_bugs
@@ -34,7 +35,6 @@ from harness.support.paths import CACHE, ROOT
 
 MODELS = ROOT / "corpus/models"
 ROW = "{:<44} {:<11} {:>10} {:>11} {:>6} {:>8} {:>11}"
-VERDICTS = {"all": "complete", "fell": "violation"}
 
 
 def models_in(*folders: str) -> list[pathlib.Path]:
@@ -59,7 +59,7 @@ def explore(program, model, options):
         print(f"{model}: {error}")
         return None
     print(ROW.format(str(model.relative_to(MODELS)),
-                     VERDICTS.get(report["verdict"], report["verdict"]),
+                     end_of(report),
                      report["states"], report["transitions"],
                      report.get("actions", report["depth"]),
                      f"{report['seconds']:.1f}",
@@ -78,15 +78,15 @@ def with_values(model: pathlib.Path, **values: int) -> str:
 
 def check(model, report):
     """Yields what is not as it should be; writes down what large models have."""
-    if report["verdict"] == "fell":
+    if end_of(report) == VIOLATION:
         yield (f"{model}: {report['violation']['invariant']} violated: "
                f"ci/raftproof replay {report['trace']}")
     large = model.parent.name == "large"
-    if report["verdict"] == "undecided" and not large:
+    if end_of(report) == UNDECIDED and not large:
         yield f"{model}: {report['reason']}"
-    elif report["verdict"] == "undecided":
+    elif end_of(report) == UNDECIDED:
         print(f"  not fully explored: {report['reason']}", flush=True)
-    if report["verdict"] != "all":
+    if end_of(report) != COMPLETE:
         return
     if not header(model, "goals"):
         yield f"{model}: the file has no goals="

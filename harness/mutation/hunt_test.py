@@ -25,7 +25,8 @@ PRELUDE = r"""#!/usr/bin/env python3
 import json, os, sys
 words = sys.argv[1:]
 if words in (["--version"], ["explain", "--json"]):
-    print(json.dumps({"strategies": [{"name": "swarm"}, {"name": "pct"}]}))
+    print(json.dumps({"strategies": [{"name": "swarm"}, {"name": "pct"}],
+                      "program": {"stop_signal": "SIGTERM", "options": {}}}))
     sys.exit(0)
 """
 # Takes --seed and --out as `raftproof run` does, and falls at seed 3; `replay`
@@ -48,14 +49,16 @@ if "--seed" not in words:  # A check of the options.
 print(*words, file=open(sys.argv[0] + ".log", "a"))
 seed = int(words[words.index("--seed") + 1])
 report = dict(runs=4, actions=900, violations=[], committed=0, milestones={{}},
-              undecided_histories=0, could_reach={{}},
+              could_reach={{}},
+              search=dict(verdict="passed", applied_actions=900, ineffective={{}},
+                          histories=0, undecided_histories=0),
               discovery=dict(runs=0, seeds={{}}, settings=[]))
 if seed == {falls_at!r} or {falls_at!r} in words:
     out = words[words.index("--out") + 1]
     open(out + "/log_matching-3.textproto", "w").write(
         "real\nactions 1\nactions 2\n")
     report["violations"] = [dict(
-        signature="log_matching: differs", seed=seed, inside_atlas=True, times=1,
+        signature="log_matching: differs", seed=seed, outside_fault_model=[], times=1,
         evidence="", replays=True, trace="log_matching-3.textproto")]
 print("said on the way", file=sys.stderr)
 print(json.dumps(report))
@@ -263,7 +266,7 @@ def test_the_score_separates_equivalent_from_unreachable_mutants():
 @with_fake
 def test_the_engines_include_the_programs_strategies(fake):
     assert engines.engines_of(fake.hunt.plain.program) == [
-        "mixed", "swarm", "pct", "node", "libfuzzer", "libfuzzer_plain"]
+        "mixed", "swarm", "pct", "node", "guided", "libfuzzer", "libfuzzer_plain"]
 
 
 @with_fake

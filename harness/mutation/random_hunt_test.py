@@ -118,7 +118,7 @@ class Sifting(unittest.TestCase):
 CRASHING_EXPLORER = """#!/bin/sh
 case "$RAFTPROOF_MUTANTS $*" in
   *--help) echo "  --from-runs N" ;;
-  *--version | *explain*) echo '{"strategies": [{"name": "random"}]}' ;;
+  *--version | *explain*) echo '{"strategies": [{"name": "random"}], "program": {}}' ;;
   *,m1,*) kill -ABRT $$ ;;
   *" --for "*) exit 3 ;;
   *) exit 9 ;;
@@ -163,7 +163,10 @@ int main(int count, char** words) {
                      (is_long && Reaches(0) && Late(0));
   // One object serves as the output of every subcommand.
   printf("%s", R"({"strategies":[{"name":"random"}],"violation":null,"runs":50,)"
-               R"("actions":1,"committed":0,"undecided_histories":0,"could_reach":{},)");
+               R"("program":{"stop_signal":"SIGTERM","options":{}},)"
+               R"("search":{"verdict":"passed","applied_actions":1,"ineffective":{},)"
+               R"("histories":0,"undecided_histories":0},)"
+               R"("actions":1,"committed":0,"could_reach":{},)");
   printf(R"("milestones":{"goal":%d},"violations":[)", 99 * Reaches(0));
   for (int i = 1; fails && i + 1 < count; ++i) {
     if (strcmp(words[i], "--out") != 0) continue;
@@ -171,7 +174,7 @@ int main(int count, char** words) {
     snprintf(path, sizeof path, "%s/found.textproto", words[i + 1]);
     fclose(fopen(path, "w"));
     printf("%s", R"({"seed":1,"signature":"progress: none","evidence":"",)"
-                 R"("inside_atlas":true,"times":1,"replays":true,)"
+                 R"("outside_fault_model":[],"times":1,"replays":true,)"
                  R"("trace":"found.textproto"})");
   }
   puts(R"(],"discovery":{"runs":0,"seeds":{},"settings":[]}})");

@@ -26,8 +26,8 @@
 namespace harness {
 namespace {
 
-// These serve the core, subjects and recordings. They are still accepted.
-void HideOptionsOfOthers(CLI::App& app) {
+// These serve the core, subjects and recordings.
+void RemoveOptionsOfOthers(CLI::App& app) {
   for (const auto& [command, option] : {std::pair("run", "--inputs"),
                                         {"explore", "--jobs"},
                                         {"explore", "--without-memo"},
@@ -38,7 +38,8 @@ void HideOptionsOfOthers(CLI::App& app) {
                                         {"minimize", "--certify-for"},
                                         {"view", "--last"},
                                         {"explain", "--isolate"}}) {
-    app.get_subcommand(command)->get_option(option)->group("");
+    CLI::App* const subcommand = app.get_subcommand(command);
+    subcommand->remove_option(subcommand->get_option(option));
   }
   CLI::App* const view = app.get_subcommand("view");
   view->description("show a trace as text, a diagram or a web page");
@@ -89,7 +90,7 @@ int BackendMain(const std::string& description, const std::string& tested,
   AddMinimizeCommand(app, exit_code, backends);
   AddViewCommand(app, exit_code, backends);
   AddExplainCommand(app, exit_code, backends);
-  if (backends.by_drive.contains(Drive::kNode)) HideOptionsOfOthers(app);
+  if (backends.by_drive.contains(Drive::kNode)) RemoveOptionsOfOthers(app);
   app.parse_complete_callback([&] {
     const CLI::Option* const json =
         app.get_subcommands().front()->get_option_no_throw("--json");

@@ -165,11 +165,12 @@ raft::Result<void> Report(const Options& options,
     const uint64_t seed = found->seed;
     const std::string path = PathOf(options.folder, *found);
     if (auto written = WriteTrace(path, found->trace); !written) return written;
-    json["violation"] = {{"signature", SignatureOf(violation)},
-                         {"evidence", violation.evidence},
-                         {"seed", seed},
-                         {"inside_atlas", InsideAtlas(found->trace.setup)},
-                         {"trace", std::filesystem::absolute(path).string()}};
+    json["violation"] = {
+        {"signature", SignatureOf(violation)},
+        {"evidence", violation.evidence},
+        {"seed", seed},
+        {"outside_fault_model", OutsideFaultModel(found->trace.setup)},
+        {"trace", std::filesystem::absolute(path).string()}};
     text += fmt::format("{} with seed {}: {}\nsignature: {}\n",
                         Bad(violation.invariant + " violated"), seed,
                         violation.evidence, SignatureOf(violation));

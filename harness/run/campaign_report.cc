@@ -228,7 +228,6 @@ nlohmann::json JsonOf(const Fallen& fallen, const std::string& folder) {
           {"evidence", fallen.violation.evidence},
           {"signature", fallen.signature},
           {"times", fallen.times},
-          {"inside_atlas", InsideAtlas(fallen.trace.setup)},
           {"outside_fault_model", OutsideFaultModel(fallen.trace.setup)},
           {"strategy", fallen.trace.strategy},
           {"seed", fallen.seed},
@@ -406,7 +405,6 @@ nlohmann::json JsonOf(const CampaignReport& report) {
   }
   if (report.spec.first.looks) json["discovery"] = JsonOf(result.discovery);
   if (report.subject) AddSubject(*report.subject, result, json);
-  json["undecided_histories"] = result.record.coverage.undecided();
   return json;
 }
 

@@ -101,7 +101,6 @@ void ShowJson(const Trace& trace, const ReplayResult& result,
               const std::vector<std::string>& contradictions,
               nlohmann::json report = {}) {
   report["actions"] = result.actions;
-  report["inside_atlas"] = InsideAtlas(trace.setup);
   report["outside_fault_model"] = OutsideFaultModel(trace.setup);
   report["strategy"] = trace.strategy;
   report["seed"] = trace.seed;

@@ -47,7 +47,7 @@ def problems(trace: str, report: dict[str, Any], inside: bool = True) -> Iterato
     if violation := report["violation"]:
         yield f"the library violates {violation['invariant']}: {violation['evidence']}"
         return
-    if report["inside_atlas"] != inside:
+    if bool(report["outside_fault_model"]) == inside:
         yield f"it is {'outside' if inside else 'inside'} the fault model"
     if re.search("^fingerprints:", trace, re.MULTILINE):
         yield "it has fingerprints, which every change of the library outdates"

@@ -9,7 +9,7 @@ from harness.campaign.build import RAFTPROOF, SERVER_SIMULATION
 from harness.campaign.commands import batch
 from harness.campaign.commands.options import parser_of_campaigns
 from harness.campaign.engines import choose, table
-from harness.campaign.program import Program, needs_servers
+from harness.campaign.program import needs_servers
 from harness.campaign.progress import Progress
 from harness.campaign.store import Refused
 from harness.campaign.wording import count
@@ -108,7 +108,7 @@ def worsened(store, program, options, campaign, red):
     say("comparing known violations with the merge base ...")
     with bisect.Tree() as tree:
         try:
-            base = Program(tree.built(merge_base(options.base), RAFTPROOF))
+            base = bisect.program_at(tree, merge_base(options.base), RAFTPROOF)
             if any(needs_servers(word) for words in known.values() for word in words):
                 tree.built(merge_base(options.base), SERVER_SIMULATION)
         except bisect.Unbuilt as unbuilt:

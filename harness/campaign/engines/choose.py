@@ -129,9 +129,7 @@ def choose(store, program, options, run_options, say):
             raise Unknown(f"only the engine {SERVER} runs drive={SERVER}")
         names, takes_all = [SERVER], False
     for name in names:
-        # A --program of release 0.4.0 or earlier explores only the stored models.
-        is_older = name == EXPLORE and not program.takes(EXPLORE, "--from-runs")
-        if not is_older and (reason := obstacle(name, context)):
+        if reason := obstacle(name, context):
             raise Unknown(f"--engines {name}: {reason}")
     if takes_all:
         rest = [name for name in table.offered(rows, program) if name not in names]

@@ -12,7 +12,6 @@ import signal
 from typing import Any
 
 from harness.campaign import called, seeds
-from harness.campaign.keys.signatures_030 import upgraded
 from harness.campaign.program import last_json
 
 INTERRUPTED = "the search was interrupted"  # The reason in a search's record.
@@ -48,10 +47,6 @@ class Fell:
     took: int = 0            # Actions of its slice until then. 0: all of them.
     in_calls: int = 0        # How many of `times` were runs of calls alone.
 
-    def __post_init__(self):
-        # --program may name a build of 0.3.0.
-        self.signature = upgraded(self.signature)
-
 
 def is_black_box(program, violation):
     """Only a subject's violations have levels."""
@@ -64,7 +59,7 @@ def fell_in(program, path):
     if not report or not report["violation"]:
         return None
     fell = report["violation"]
-    return Fell(fell["signature"], "schedule", report["inside_atlas"],
+    return Fell(fell["signature"], "schedule", not report["outside_fault_model"],
                 report["seed"], f"{called.RAFTPROOF} replay {path.name}",
                 fell["evidence"], exhibit=path,
                 black_box=is_black_box(program, fell))
@@ -107,20 +102,20 @@ class Outcome:
     def add_goals(self, report, backend):
         """For the searches of which no goal is required."""
         self.backend = backend
-        self.milestones = dict.fromkeys(report.get("search", {}).get("reached", ()), 1)
+        self.milestones = dict.fromkeys(report["search"]["reached"], 1)
         self.could = {goal: [0, 0] for goal in (*self.milestones, *report.get("not_reached", ()))}
 
     def add_record(self, report, is_bounded=False):
         """Adds the record of a search (harness/trace/verdict/search_record.h).
-        Older releases lack some of its keys. A search that `is_bounded` may stop
-        at any limit; the others only when the campaign interrupts them."""
-        record = report.get("search", {})
+        A search that `is_bounded` may stop at any limit; the others only when the
+        campaign interrupts them."""
+        record = report["search"]
         # Calls alone count only if their violation came before the first run.
-        self.idle = record.get("applied_actions") == 0 and not (self.calls and self.falls and not self.runs)
-        self.ineffective = record.get("ineffective", {})
-        self.histories = record.get("histories", 0)
-        self.undecided = record.get("undecided_histories", self.undecided)
-        if record.get("verdict") == "inconclusive":
+        self.idle = record["applied_actions"] == 0 and not (self.calls and self.falls and not self.runs)
+        self.ineffective = record["ineffective"]
+        self.histories = record["histories"]
+        self.undecided = record["undecided_histories"]
+        if record["verdict"] == "inconclusive":
             is_explained = (record["applied_actions"] == 0 or self.ineffective
                             if record["ended_by_itself"] else
                             is_bounded or record["reason"] == INTERRUPTED)

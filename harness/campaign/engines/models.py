@@ -22,11 +22,12 @@ from harness.campaign.engines.engine import (
     report_in,
 )
 from harness.campaign.engines.shared_options import shared_options
-from harness.campaign.engines.strategies import BAD_USAGE, backend_for, died, refusal_of
+from harness.campaign.engines.strategies import backend_for, died, refusal_of
 from harness.support.installation import HAS_CHECKOUT
 from harness.support.paths import ROOT
 
 EXPLORE = "explore"
+COMPLETE, VIOLATION, UNDECIDED = "complete", "violation", "undecided"
 MEMORY = "2G"
 STALE_SECONDS = 86400  # Until the checkpoints of other builds go.
 
@@ -43,10 +44,18 @@ def stored_models(large: bool) -> list[pathlib.Path]:
     return small + (sorted(ROOT.glob("corpus/models/large/*.model")) if large else [])
 
 
+def end_of(report: dict[str, Any]) -> str:
+    """How the search of an `explore --json` ended. A complete one may still miss
+    its model's goals or count."""
+    if "violation" in report:
+        return VIOLATION
+    return UNDECIDED if report["search"]["verdict"] == "inconclusive" else COMPLETE
+
+
 def why_not_the_explorer(program: Any, run_options: Sequence[str]) -> str | None:
     if not program.takes(EXPLORE, "--from-runs"):
         return "this program cannot explore from states of runs"
-    options = shared_options(program, run_options)
+    options = shared_options(run_options)
     return refusal_of(program, options, (EXPLORE, "--from-runs", "1", "--states", "1")) if options else None
 
 
@@ -63,7 +72,7 @@ class Explorer(Engine):
     reserved_on_average = True
 
     def __init__(self, store, program, models=(), run_options=()):
-        self.options = shared_options(program, run_options)
+        self.options = shared_options(run_options)
         self.store, self.program = store, program
         self.models = []
         self.model = None  # Of the running slice. None: slices draw starts.
@@ -107,14 +116,6 @@ class Explorer(Engine):
         """Two slices of a stored model would go on from the same place."""
         return 1 if self.model or self.unfinished() else None
 
-    @property
-    def can_draw(self) -> bool:
-        """A --program of release 0.4.0 lacks --from-runs and --transitions."""
-        return self.program.takes("explore", "--from-runs")
-
-    def is_done(self):
-        return not self.can_draw and not self.unfinished()
-
     def checkpoint(self, model):
         return self.file(model, "checkpoint")
 
@@ -124,10 +125,9 @@ class Explorer(Engine):
 
     def command(self, budget, folder):
         self.model = next(iter(self.unfinished()), None)
-        limit = (["--transitions", str(budget.actions)]
-                 if budget.actions and self.can_draw else [])
+        limit = ["--transitions", str(budget.actions)] if budget.actions else []
         return [str(self.program.path), "explore", *self.search(*budget.seeds),
-                "--json", "--jobs", "1", "--for", f"{budget.seconds:.2f}s",
+                "--json", "--for", f"{budget.seconds:.2f}s",
                 "--memory", MEMORY, *limit, *self.resume(), "--out", str(folder)]
 
     def search(self, first: int, end: int) -> list[str]:
@@ -165,16 +165,12 @@ class Explorer(Engine):
             what = self.model.stem if self.model else "states of runs"
             outcome.incomplete = [*outcome.incomplete, f"{what} ({outcome.doubt})"]
             outcome.doubt, outcome.idle = "", True
-        if report["verdict"] == "fell":
+        if end_of(report) == VIOLATION:
             seed = 0 if self.model else outcome.end - 1
             outcome.falls = [self.fell(report, folder, seed)]
         return outcome
 
     def death(self, budget: Budget, folder: pathlib.Path, code: int) -> Outcome:
-        if self.model and code == BAD_USAGE and not self.checkpoint(self.model).exists():
-            # A --program of an earlier release may lack a setting of the model.
-            self.close("incomplete", last_words(folder, 1))
-            return Outcome(end=budget.seeds[0] + 1, incomplete=self.incomplete())
         if self.model:
             # A checkpoint that it cannot read must not stop it for ever.
             self.checkpoint(self.model).unlink(missing_ok=True)
@@ -187,9 +183,9 @@ class Explorer(Engine):
         """Records a slice of a stored model."""
         outcome = Outcome(end=end, actions=report["transitions"] - self.before["transitions"],
                           states=report["states"] - self.before["states"],
-                          models=int(report["verdict"] == "all"))
+                          models=int(end_of(report) == COMPLETE))
         records.write(self.counted(self.model), {key: report[key] for key in self.before})
-        if report["verdict"] != "undecided":
+        if end_of(report) != UNDECIDED:
             self.close("done", f"{report['states']} states")
         # With a full memory each slice would still add a little.
         elif "memory" in report["reason"] or not (
@@ -208,7 +204,7 @@ class Explorer(Engine):
         trace = folder / report["trace"].rsplit("/", 1)[-1]
         shown = self.program.replay(trace) or {}
         fell = shown.get("violation") or report["violation"]
-        return Fell(fell.get("signature", fell["invariant"]), "schedule",
-                    shown.get("inside_atlas", True), seed,
+        return Fell(fell["signature"], "schedule",
+                    not shown.get("outside_fault_model"), seed,
                     self.again(seed, seed + 1), fell["evidence"], exhibit=trace,
                     black_box=is_black_box(self.program, fell))

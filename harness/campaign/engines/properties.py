@@ -33,9 +33,8 @@ RAPIDCHECK = "rapidcheck"
 
 def why_not_rapidcheck(program: Program, run_options: Sequence[str] = ()) -> str | None:
     if not program.takes(RAPIDCHECK, "--runs"):
-        return ("the program lacks that command, which needs release 0.6.0 and, for a "
-                "state machine, the component rapidcheck")
-    options = shared_options(program, run_options)
+        return "the program lacks that command, which needs the component rapidcheck"
+    options = shared_options(run_options)
     return refusal_of(program, options, (RAPIDCHECK, "--runs", "1", "--for", "1s")) if options else None
 
 
@@ -49,7 +48,7 @@ class RapidCheck(Engine):
 
     def __init__(self, program: Any, run_options: Sequence[str]) -> None:
         self.program = program
-        self.options = [*shared_options(program, run_options), *{CONSTANT_RESULTS} & set(run_options)]
+        self.options = [*shared_options(run_options), *{CONSTANT_RESULTS} & set(run_options)]
 
     def words(self, first: int, end: int) -> list[str]:
         return [RAPIDCHECK, "--seed", str(first), "--runs", str(end - first),
@@ -81,7 +80,7 @@ class RapidCheck(Engine):
             trace = pathlib.Path(row["trace"])
             replayed = fell_in(self.program, trace)
             outcome.falls = [Fell(
-                row["signature"], "schedule", row["inside_atlas"], row["seed"],
+                row["signature"], "schedule", not replayed or replayed.inside_atlas, row["seed"],
                 self.again(row["seed"], row["seed"] + 1), row["evidence"],
                 replays=replayed is not None, exhibit=trace,
                 black_box=bool(replayed and replayed.black_box))]

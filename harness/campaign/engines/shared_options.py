@@ -3,8 +3,6 @@
 import argparse
 from collections.abc import Sequence
 
-from harness.campaign.program import Program
-
 NAMES = ("subject", "reply-timeout", "set", "ignore", "known", "without", "with", "level",
          "watchdog")
 CONSTANT_RESULTS = "--allow-constant-results"  # `explore` has no use for it.
@@ -24,10 +22,8 @@ def only_for_run(run_options: Sequence[str]) -> list[str]:
             if word.startswith("--") and word not in ("--isolate", "--until-violation", CONSTANT_RESULTS)]
 
 
-def shared_options(program: Program, run_options: Sequence[str]) -> list[str]:
+def shared_options(run_options: Sequence[str]) -> list[str]:
     """Those that select the cluster and the checks. `run` has accepted them."""
     given = vars(parse(run_options)[0])
-    if given["watchdog"] and not program.takes("explore", "--watchdog"):
-        given["watchdog"] = None
     return [*(word for name in NAMES for value in given[name] or ()
               for word in (f"--{name}", value)), *{"--isolate"} & set(run_options)]

@@ -9,9 +9,7 @@ import tempfile
 
 from harness.campaign import called, guides, sightings
 from harness.campaign.engines.engine import Engine, Fell, Outcome, last_words, report_in
-from harness.campaign.store import Refused
 from harness.support import crash_report
-from harness.support.ran import call
 
 MIXED = "mixed"  # Each run draws one.
 NODE = "node"    # The same, on the threaded node.
@@ -26,24 +24,7 @@ SERVER_DRIVES = ("server", "6")
 
 def strategies_of(program):
     """Their names, as `raftproof explain` has them. Raises Refused."""
-    ran = program.explained
-    if ran.code == BAD_USAGE:  # A --program of release 0.3.0 lacks the flag.
-        text = call(program.path, "explain", seconds=10).output
-        names = re.findall(r"^(\w+) \(strategy\)$", text, re.M)
-    else:
-        try:
-            names = [row["name"] for row in program.facts["strategies"]]
-        except (KeyError, TypeError):
-            names = []
-    if not names:
-        raise Refused(f"{program.path}: `explain` lists no strategies; is this "
-                      "a raftproof program?")
-    return names
-
-
-def can_guide(program):
-    """False for a --program of release 0.4.0 or earlier."""
-    return program.takes("run", "--guided")
+    return [row["name"] for row in program.facts["strategies"]]
 
 
 def refusal_of(program, options, command=("run", "--runs", "1", "--no-minimize")):
@@ -146,7 +127,6 @@ class Strategy(Engine):
             runs=report["runs"], actions=report["actions"],
             end=first + report["runs"],
             committed=report["committed"],
-            undecided=report["undecided_histories"],
             calls=report.get("calls", {}).get("runs", 0),
             milestones={name: count for name, count
                         in report["milestones"].items() if count},
@@ -165,7 +145,7 @@ class Strategy(Engine):
     def fell(self, row, folder):
         trace = folder / row["trace"].rsplit("/", 1)[-1]
         where = "in a cluster of one node, " if row.get("one_node") else ""
-        return Fell(row["signature"], "schedule", row["inside_atlas"],
+        return Fell(row["signature"], "schedule", not row["outside_fault_model"],
                     row["seed"], self.again(row["seed"], row.get("vary")),
                     where + row["evidence"], row["times"], row["replays"],
                     trace if trace.exists() else None, took=row.get("actions", 0),

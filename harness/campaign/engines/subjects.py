@@ -22,7 +22,6 @@ from harness.campaign.engines.engine import (
     report_in,
 )
 from harness.campaign.engines.models import EXPLORE
-from harness.campaign.engines.properties import why_not_rapidcheck
 from harness.campaign.engines.strategies import (
     BAD_USAGE,
     GUIDED,
@@ -56,7 +55,7 @@ class Search:
     def __init__(self, store: Store, program: SubjectProgram,
                  skips_known: bool) -> None:
         self.store, self.program = store, program
-        self.skips_known = skips_known and not program.is_040
+        self.skips_known = skips_known
         self.is_broken = False  # The adapter's results cannot be trusted.
         self.began = time.time()
         self.slice_seconds = max(SLICE_SECONDS_MIN, SLICE_IN_STARTS * program.start_seconds())
@@ -115,7 +114,7 @@ class SubjectEngine(Engine):
         program = self.search.program
         options = list(self.options)
         for signature in self.search.ignored():
-            options += "--known" if program.takes("run", "--known") else "--ignore", signature
+            options += "--known", signature
         self.slices[folder] = self.make([*SUBJECT_PLACEHOLDER.split(), *options])
         # The next slice skips a new violation, so this one need not repeat it.
         if self.search.skips_known and not self.search.met_fatal and not self.row:
@@ -171,10 +170,8 @@ def rows_of(program: SubjectProgram) -> table.Table:
     for name in (MIXED, *table.members(rows, STRATEGIES)):
         rows[name] = dataclasses.replace(
             rows[name], use=table.Use.ALWAYS if name == MIXED else table.Use.NEVER)
-    # An earlier release runs neither of these on a subject.
-    if not why_not_rapidcheck(program):
-        rows |= {name: dataclasses.replace(row, use=table.Use.LONG)
-                 for name, row in table.command_rows().items()}
+    rows |= {name: dataclasses.replace(row, use=table.Use.LONG)
+             for name, row in table.command_rows().items()}
     return {name: row for name, row in rows.items() if row.tests_subjects}
 
 

@@ -27,7 +27,6 @@ from harness.campaign.engines.strategies import (
     NodeStrategy,
     ServerStrategy,
     Strategy,
-    can_guide,
     strategies_of,
 )
 from harness.campaign.engines.unit_properties import UnitProperties
@@ -98,8 +97,7 @@ def strategy(name: str, context: Context) -> Engine:
 
 
 def node(_: str, context: Context) -> Engine:
-    return NodeStrategy(context.program, context.run_options, context.store,
-                        can_guide(context.program))
+    return NodeStrategy(context.program, context.run_options, context.store, guided=True)
 
 
 def server(_: str, context: Context) -> Engine:
@@ -139,8 +137,7 @@ def simulator_rows(program: Program) -> Table:
         *(Row(name, strategy, Use.ALWAYS, (STRATEGIES,), tests_subjects=True)
           for name in strategies_of(program)),
         Row(NODE, node, Use.ALWAYS),
-        Row(GUIDED, guided, Use.ALWAYS, tests_subjects=True))
-        if row.name != GUIDED or can_guide(program)}
+        Row(GUIDED, guided, Use.ALWAYS, tests_subjects=True))}
 
 
 def fuzz_rows() -> Table:

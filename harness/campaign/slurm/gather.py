@@ -145,8 +145,7 @@ def gather(submission: Submission, say: Say) -> Record:
 
 
 def summary(result: Record) -> Iterator[str]:
-    # Release 0.7.0 and earlier stored no such text.
-    for text in result.get("failures", ()):
+    for text in result["failures"]:
         yield from (text, "")
     done = sum(task["ending"] == runs.DONE for task in result["tasks"])
     yield (f"{done} of {len(result['tasks'])} tasks completed: "

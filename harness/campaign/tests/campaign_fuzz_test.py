@@ -25,6 +25,7 @@ from harness.campaign.store import Store, story_of
 from harness.campaign.tests import fake_fuzzer, fake_raftproof
 from harness.support.case_filter import cases_in
 
+STOPPED = fake_raftproof.SEARCH | {"verdict": "inconclusive", "ended_by_itself": False}
 STACK = """wire.cc:7:9: runtime error: index 12 out of bounds for type 'int [3]'
     #0 0x55 in raft::wire::Decode(std::string_view) /x/raft/wire/codec.cc:7:9
     #1 0x56 in raft::wire::(anonymous namespace)::Read(int) raft/wire/read.cc:1
@@ -447,7 +448,7 @@ def test_exploring_goes_on_and_counts_nothing_twice(folder, store, program):
         explorer.command(budget, folder)
         explorer.checkpoint(model).touch()
         (folder / "said").write_text(json.dumps(
-            {"verdict": "undecided", "reason": "", "transitions": transitions,
+            {"search": STOPPED, "reason": "", "transitions": transitions,
              "states": 2 * transitions}))
         outcome = explorer.outcome(budget, folder, 3)
         assert (outcome.actions, outcome.states) == (made, 2 * made)
@@ -459,7 +460,7 @@ def test_a_model_that_fills_the_memory_is_incomplete(folder, store, program):
     explorer = Explorer(store, program, [folder / "large.model"])
     explorer.command(Budget(1, [1, 2]), folder)
     (folder / "said").write_text(json.dumps(
-        {"verdict": "undecided", "reason": "the memory limit was reached",
+        {"search": STOPPED, "reason": "the memory limit was reached",
          "states": 9, "transitions": 20}))
     assert explorer.outcome(Budget(1, [1, 2]), folder, 3).incomplete == [
         "large (the memory limit was reached at 9 states)"]
@@ -471,7 +472,7 @@ def test_an_interrupt_before_the_first_state_leaves_a_model_unfinished(folder, s
     explorer = Explorer(store, program, [folder / "small.model"])
     explorer.command(Budget(1, [1, 2]), folder)
     (folder / "said").write_text(json.dumps(
-        {"verdict": "undecided", "reason": "the search was interrupted",
+        {"search": STOPPED, "reason": "the search was interrupted",
          "states": 1, "transitions": 0}))
     assert not explorer.outcome(Budget(1, [1, 2]), folder, 3).incomplete
     assert explorer.unfinished()

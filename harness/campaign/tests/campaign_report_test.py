@@ -10,7 +10,8 @@ import subprocess
 import tempfile
 from xml.etree import ElementTree
 
-from harness.campaign import bisect, coverage, falls, promote, sightings
+from harness.campaign import (bisect, coverage, falls, migration, promote,
+                              sightings)
 from harness.campaign.commands import trace_command
 from harness.campaign.program import Program
 from harness.campaign.report import (estimate, junit, markdown, overview, page,
@@ -35,7 +36,8 @@ COVERAGE = {
 def any_run(name, **more):
     engine = dict(slices=2, seconds=9.5, runs=1000, actions=10**6, new=7,
                   falls=1, died=0)
-    return {"campaign": name, "began": 1e9, "ended": 1e9 + 60, "how": "done",
+    return migration.upgraded_run({
+            "campaign": name, "began": 1e9, "ended": 1e9 + 60, "how": "done",
             "start": 2**62, "shard": [1, 1], "machine": NASTY, "jobs": 2,
             "cores": 4, "options": ["--for", "1m"], "committed": 3, "undecided": 0,
             "mode": "batch", "build": BUILD, "looked": 100, "slices": 2,
@@ -43,7 +45,7 @@ def any_run(name, **more):
             "could": {"elected": [10**6, 10**5], "cut": [10**6, 10**5]},
             "fell": [], "seeds": [[1, 99]], "curve": [[1, 5, 1, 3, 0, 0, 0],
                                        [2, 9, 1, 4, 1, 0, 2]],
-            **more}
+            **more})
 
 
 def view_of(folder, signatures=(), **more):

@@ -130,7 +130,7 @@ def test_what_one_run_alone_has_seen_is_known_after_any_merge():
 
 
 def test_a_slice_that_was_killed_keeps_its_seeds():
-    begin = dict(campaign="a", began=1, time=1)
+    begin = dict(campaign="a", began=1, time=1, offered=[])
     ended = dict(seeds=[5, 9], engine="pct", seconds=1, runs=4, actions=40,
                  new=2, known=[2, 0], looked=1, fell=["x"], undecided=0,
                  committed=2, died=0,
@@ -271,9 +271,9 @@ def test_what_is_damaged_is_said_set_aside_and_stops_nobody(folder):
 @with_folder
 def test_a_store_of_another_version_and_one_that_cannot_be_written_are_refused(
         folder):
-    (folder / "format").write_text("raftproof-campaigns 3\n")
+    (folder / "format").write_text("raftproof-campaigns 4\n")
     (folder / "file").touch()
-    for path, why in ((folder, "2 or older, not 'raftproof-campaigns 3'"),
+    for path, why in ((folder, "3 or older, not 'raftproof-campaigns 4'"),
                       (folder / "file", "File exists"),
                       (folder / "file/under", "Not a directory"),
                       (pathlib.Path("/proc/none"), "No such file")):

@@ -372,7 +372,7 @@ def test_bad_usage_is_one_line():
     done = subprocess.run((CAMPAIGN, "night"), text=True,
                           stderr=subprocess.PIPE)
     expect((done.returncode, done.stderr), 2, "unknown mode 'night'")
-    for words, why in ((("canary", "--program", "/bin/true"), "no strategies"),
+    for words, why in ((("canary", "--program", "/bin/true"), "is this a raftproof program"),
                        (("run", "-h", "--program", "/none"), "No such file")):
         done = subprocess.run((CAMPAIGN, *words), text=True,
                               stderr=subprocess.PIPE)

@@ -20,7 +20,7 @@ FUZZERS = set(targets.targets())
 class ChooseTest(unittest.TestCase):
     def setUp(self):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.program = fake_raftproof.write(self.folder / "raftproof", guides=True)
+        self.program = fake_raftproof.write(self.folder / "raftproof", explores=True)
         self.no_fuzzers = None
 
     def engines(self, *words, main=batch_mode.main):

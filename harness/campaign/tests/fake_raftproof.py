@@ -10,6 +10,9 @@ import pathlib
 import sys
 import textwrap
 
+# The record of a search that passed.
+SEARCH = {"verdict": "passed", "reason": "", "ended_by_itself": True, "applied_actions": 1,
+          "ineffective": {}, "histories": 0, "undecided_histories": 0, "reached": []}
 # A campaign makes 20 calls with --inputs, so the shell answers those.
 PROGRAM = '''#!/bin/sh
 """:"
@@ -33,6 +36,7 @@ def dumps(value):
     return "null" if value is None else str(value).lower()
 
 BUG, EVERY, DIES, STAYS = {bug!r}, {every}, {dies}, {stays}
+SEARCH = {search!r}
 words = sys.argv[2:]
 
 def option(name, default=None):
@@ -53,7 +57,7 @@ def replay():
     fell = BUG and "bug: %s\\n" % BUG in text
     seed = int(text.split("seed: ")[1].split()[0])
     return dict(violation=violation(BUG) if fell else None, seed=seed,
-                strategy="calm", inside_atlas=True, actions=3, no_ops=0,
+                strategy="calm", outside_fault_model=[], actions=3, no_ops=0,
                 milestones=dict(elected=2))
 
 def minimize():
@@ -87,7 +91,7 @@ def run():
             if not fell:
                 open(path, "w").write(trace(seed, 40 + drawn % 9))
                 fell.append(dict(violation(BUG), times=0, seed=seed, length=40,
-                                 inside_atlas=True, trace=path, replays=True))
+                                 outside_fault_model=[], trace=path, replays=True))
             fell[0]["times"] += 1
             if "--until-violation" in words:
                 break
@@ -99,7 +103,7 @@ def run():
     while STAYS and "--for" in words and not stop:
         time.sleep(0.01)
     return dict(
-        runs=runs, actions=runs * 100, undecided_histories=0, committed=7,
+        runs=runs, actions=runs * 100, search=SEARCH, committed=7,
         milestones=dict(elected=runs, seen_never=0),
         could_reach=dict(elected=dict(actions=runs * 100, enough=1000),
                          seen_never=dict(actions=runs * 100, enough={enough})),
@@ -115,8 +119,8 @@ if sys.argv[1] == "--version":
 if sys.argv[1] == "explain":
     assert words == ["--json"], words
     print(dumps(dict(strategies=[dict(name="calm"), dict(name="wild")],
-                          program=dict(options=dict(run=["--guided"] * {guides},
-                                                    explore=["--from-runs"] * {guides},
+                          program=dict(stop_signal="SIGTERM",
+                                       options=dict(explore=["--from-runs"] * {explores},
                                                     rapidcheck=["--runs"])),
                           invariants=[dict(name="soft")])))
     sys.exit(0)
@@ -127,7 +131,7 @@ if "--wrong" in words:
     print("raftproof run: --wrong: unknown; see --help", file=sys.stderr)
     sys.exit(2)
 def explore():
-    return dict(verdict="all", reason="", states=9, transitions=20,
+    return dict(search=SEARCH, reason="", states=9, transitions=20,
                 from_runs=dict(seeds=1, run_actions=100))
 
 if sys.argv[1] == "rapidcheck":
@@ -144,11 +148,11 @@ print(dumps(commands[sys.argv[1]]()))
 
 
 def write(path, bug="", every=300, dies=False, stays=False, enough=10**9,
-          hangs="", guides=False):
+          hangs="", explores=False):
     """Writes the program. Returns its path."""
     path = pathlib.Path(path)
     path.write_text(textwrap.dedent(PROGRAM).format(
         python=sys.executable, bug=bug, every=every, dies=dies,
-        stays=stays, enough=enough, hangs=hangs, guides=guides))
+        stays=stays, enough=enough, hangs=hangs, explores=explores, search=SEARCH))
     path.chmod(0o755)
     return path

@@ -11,7 +11,7 @@ import tempfile
 import unittest
 from unittest import mock
 
-from harness.campaign import falls, records
+from harness.campaign import falls, migration, records, runs
 from harness.campaign.commands import trace_command
 from harness.campaign.engines import fuzzers
 from harness.campaign.keys import forms_030, messages, messages_030
@@ -152,6 +152,25 @@ class Stores(unittest.TestCase):
                 self.assertEqual(files_of(store.path), migrated)
         self.assertEqual(files_of(other), before)
         self.assertEqual((other / "format").read_text().split()[1], "1")
+
+    def test_campaigns_get_every_key_of_today(self):
+        begin = {"is": "begin", "began": 0, "offered": [], "ci_run": ""}
+        today = runs.fold([begin | {"until_violation": False}])
+        merged = Store(self.folder / "merged")
+        merge(merged, self.unpacked("other"))
+        for store in Store(self.unpacked("store")), merged:
+            (run,) = store.runs().values()
+            self.assertLessEqual(today.keys(), run.keys())
+            self.assertLessEqual({*runs.COUNTS}, run["engines"]["swarm"].keys())
+            self.assertTrue(run["searched"])
+            self.assertEqual(run["backends"]["simulator"]["could"], run["could"])
+
+    def test_a_store_is_migrated_once(self):
+        path = self.unpacked("store")
+        with mock.patch.object(migration, "migrate", wraps=migration.migrate) as migrate:
+            Store(path)
+            Store(path)
+        migrate.assert_called_once()
 
     def test_signatures_that_share_a_key_keep_their_counts_and_traces(self):
         for name in ("store", "other"):

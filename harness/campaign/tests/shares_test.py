@@ -18,6 +18,7 @@ from harness.campaign.engines.strategies import NodeStrategy
 from harness.campaign.program import Program
 from harness.campaign.store import Store
 from harness.campaign.tests import fake_raftproof
+from harness.campaign.tests.campaign_report_test import any_run
 
 
 def backend(reached=(), could=(), ignored=(), enough=100):
@@ -27,7 +28,7 @@ def backend(reached=(), could=(), ignored=(), enough=100):
 
 
 def run(**backends):
-    return {"backends": backends, "engines": {}}
+    return any_run("", backends=backends, engines={})
 
 
 class SharesTest(unittest.TestCase):
@@ -77,7 +78,7 @@ class AllEnginesTest(unittest.TestCase):
 
     def campaign(self, names, seconds, jobs):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        program = Program(fake_raftproof.write(folder / "raftproof", guides=True))
+        program = Program(fake_raftproof.write(folder / "raftproof", explores=True))
         store, built = Store(folder / "store"), dict.fromkeys(targets.targets(), program.path)
         options = argparse.Namespace(strategy=None, engines=names, seconds=seconds, flags=[],
                                      mode="batch", program=None, subject=None, rest=[])

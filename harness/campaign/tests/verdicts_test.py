@@ -132,11 +132,6 @@ class VerdictsTest(unittest.TestCase):
         self.campaign([1], *QUICK, "--acknowledged=list")
         self.assertEqual(self.state("exception in Restore: bad count #$"), "new")
 
-    def test_the_signature_of_release_060_still_names_all_exceptions(self):
-        self.build("rejects")
-        (self.work / "list").write_text("no_machine_failure: exception")
-        self.assertIn("1 known violation", self.campaign([0], *FIRST, "--acknowledged=list"))
-
     def test_an_exception_of_release_060_stays_known_without_a_trace(self):
         record = falls.fall("no_machine_failure: exception", kind="schedule", inside_atlas=True)
         record["sightings"]["a"] = falls.sighting(
@@ -336,6 +331,7 @@ case "$*" in *--minimize-for*) echo '{"actions": 7}' ;; minimize*) exec sleep 60
             record = falls.fall(f"progress: {key}", kind="schedule", inside_atlas=True)
             record["sightings"]["a"] = falls.sighting(1, "calm", 1, {"sum": "", "commit": ""}, "", "")
             store.add_fall(dict(record, told={"a": 1}))
+        (self.store / "format").write_text("raftproof-campaigns 2\n")
         self.assertCountEqual(
             [(one["signature"], falls.state(one), falls.times(one))
              for one in Store(self.store).falls().values()],

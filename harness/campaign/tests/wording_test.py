@@ -94,20 +94,20 @@ class WordingTest(unittest.TestCase):
             self.assertEqual(sections, 1)
             self.assertNotRegex(rest, "confidence|[Cc]hance")
 
-    def test_strategies_come_from_json_or_from_the_text_of_0_3_0(self):
+    def test_only_a_recent_raftproof_program_is_taken(self):
         def strategies(script):
             path = self.folder / "raftproof"
             path.write_text(f"#!/bin/sh\n{script}\n")
             path.chmod(0o755)
             return strategies_of(Program(path))
 
-        listed = json.dumps({"strategies": [{"name": "pct"}]})
-        self.assertEqual(strategies(f"echo '{listed}'"), ["pct"])
-        self.assertEqual(
-            strategies('[ "$2" ] && exit 2; echo "calm (strategy)"'), ["calm"])
-        for script in ("exit 2", "echo '[1]'", "echo text"):
-            with self.assertRaisesRegex(Refused, "lists no strategies"):
+        listed = json.dumps({"strategies": [{"name": "pct"}], "program": {}})
+        self.assertEqual(strategies(f"echo banner; echo '{listed}'"), ["pct"])
+        for script in ("exit 2", "echo '[1]'", "echo text", """echo '{"strategies": []}'"""):
+            with self.assertRaisesRegex(Refused, "is this a raftproof program"):
                 strategies(script)
+        with self.assertRaisesRegex(Refused, "is raftproof 0.7.0; rebuild it"):
+            strategies("echo raftproof 0.7.0")
 
 
 if __name__ == "__main__":

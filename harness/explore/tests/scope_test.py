@@ -17,7 +17,7 @@ class ScopeTest(ExploreCase):
                 *((f"timeouts=1 depth=3 {name}=1", f"{name}=1 .* none happened; raise depth")
                   for name in ("proposals", "reads", "changes", "transfers"))):
             found = self.explore(3, *sets(bounds))
-            self.assertEqual(found["verdict"], "undecided")
+            self.assertEqual(found["search"]["verdict"], "inconclusive")
             self.assertRegex(found["reason"], reason)
         self.explore(0, *sets("timeouts=1 depth=4 proposals=1"))
 

@@ -158,6 +158,7 @@ class ProgramTest(unittest.TestCase):
 
     def test_invalid_usage(self):
         self.assertIn("see --help", self.call(2, BANK))
+        self.assertIn("--jobs", self.call(2, BANK, "explore", "--states=1", "--jobs=1"))
         self.assertIn("only its own state machine",
                       self.call(2, BANK, "run", "--subject", "true"))
         self.assertIn("drive=node", self.call(2, BANK, "run", "--set", "drive=disk"))
