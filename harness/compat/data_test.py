@@ -183,6 +183,10 @@ class Release070Test(Release040Test):
                              file.read_bytes())
 
 
+class Release080Test(Release040Test):
+    release = "0.8.0"
+
+
 if __name__ == "__main__":
     namespace.enter()
     unittest.main()

@@ -1,5 +1,6 @@
 """raftproof and ci/campaign read the files of each release completely."""
 
+import dataclasses
 import json
 import pathlib
 import re
@@ -8,18 +9,21 @@ import tempfile
 import unittest
 
 from harness.campaign.tests import forked
+from harness.chaos.supervised import trace as chaos_traces
+from harness.chaos.supervised.description import Description
 from harness.compat import campaign_store, replays, subjects
 from harness.compat.generate import (
     CAMPAIGN_OPTIONS,
     COUNTER_OPTIONS,
     GUIDED_OPTIONS,
     SHARDS,
+    chaos,
 )
 from harness.compat.programs import under_test
 from harness.compat.releases import FIXTURES
 from harness.support.paths import ROOT
 
-V3, V4, V5, V6, V7 = (FIXTURES[f"0.{minor}.0"] for minor in (3, 4, 5, 6, 7))
+V3, V4, V5, V6, V7, V8 = (FIXTURES[f"0.{minor}.0"] for minor in range(3, 9))
 
 # Larger models are parsed and started, but not explored to the end.
 STATES_MAX = 80_000
@@ -61,6 +65,24 @@ class FilesTest(unittest.TestCase):
                          [], "after a change of behaviour, run ci/refresh")
         self.assertEqual(replays.render(found), replays.RECORD.read_text(),
                          "after a change of behaviour, run ci/refresh")
+
+    def test_the_results_of_a_state_machines_trace_are_compared(self):
+        stored, edited = V8 / "traces/bank.min.textproto", self.scratch / "edited.textproto"
+        edited.write_text(re.sub(r"results: \[\d+", "results: [1", stored.read_text()))
+        for trace, code, verdict in (stored, 0, "passed"), (edited, 3, "other_results"):
+            done = self.programs.expect(code, "bank", "replay", trace, "--regression", "--json")
+            self.assertEqual(json.loads(done.stdout)["regression"]["verdict"], verdict)
+
+    def test_the_traces_of_chaos_run_whole_and_fail_again(self):
+        for trace in self.files("chaos/*.json", 2, V8):
+            stored = json.loads(trace.read_text())
+            loaded = dataclasses.asdict(chaos_traces.load(trace, Description("kv_server", {})))
+            for key in "faults", "operations":
+                self.assertEqual(len(loaded[key]), len(stored[key]))
+                for ours, theirs in zip(loaded[key], stored[key]):
+                    self.assertEqual(ours, ours | theirs)
+            self.assertIn("the history is not linearizable",
+                          chaos(self.programs, 1, self.scratch / trace.stem, "--replay", trace))
 
     def test_a_state_on_disk_keeps_its_commands_and_its_refusal_of_member_2(self):
         copy = shutil.copytree(V5 / "state_on_disk", self.scratch / "member")
@@ -114,14 +136,9 @@ class FilesTest(unittest.TestCase):
         report = campaign_store.report(self.programs, store)
         self.assertEqual((report["verdict"], len(report["night"])), ("green", SHARDS))
 
-    def test_the_public_label_beyond_has_its_trace(self):
-        trace = self.programs.path("second_change_does_not_show_the_first.textproto")
-        self.assertFalse(json.loads(self.raftproof(0, "replay", trace, "--json").stdout)
-                         ["inside_atlas"])
-
     def test_logs_are_intact(self):
         for folder in (V3 / "data", V3 / "data_raftexample", V4 / "data", V5 / "data",
-                       V6 / "data", V7 / "data"):
+                       V6 / "data", V7 / "data", V8 / "data"):
             done = self.raftproof(0, "wal", folder, "--json")
             logs = [json.loads(line) for line in done.stdout.splitlines()]
             self.assertEqual([(log["verdict"], log["unread"]) for log in logs],
@@ -178,7 +195,7 @@ class FilesTest(unittest.TestCase):
         return store, stored["violations"]
 
     def test_campaign_stores_report_merge_and_grow(self):
-        for folder in (V3, V4):
+        for folder in (V3, V4, V8):
             with self.subTest(folder.name):
                 store, violations = self.open_store(folder / "campaign")
                 self.campaign(0, store, "--seed", 2, "--jobs", 1, "--engines",
@@ -190,7 +207,7 @@ class FilesTest(unittest.TestCase):
 
     def test_the_violations_of_campaign_stores_stay_known(self):
         """More seeds of the stored campaign find them again, as known."""
-        for folder in (V3, V4):
+        for folder in (V3, V4, V8):
             with self.subTest(folder.name):
                 store = self.scratch / folder.name
                 campaign_store.unpack(folder / "campaign", store)

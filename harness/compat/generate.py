@@ -6,7 +6,8 @@ CHECKOUT is a git checkout of a release in releases.py. PROGRAMS is a folder wit
 its kv_server and raftproof, and from 0.4.0 on with broken_bank of
 //harness/node_sim/example. Release 0.5.0 also needs the embedder of
 corpus/compat/0.5.0/examples, and later ones also raftproof_server and the
-throwing_counter of corpus/compat/0.6.0/examples. OUT must not exist.
+throwing_counter of corpus/compat/0.6.0/examples. Release 0.8.0 needs
+raftproof_supervisor. OUT must not exist.
 
 A release gets only the fixtures that the earlier ones lack.
 """
@@ -63,6 +64,9 @@ NAMED_FAULT_TRACES = {
     "server_faults": "old_transfer_drops_its_successor",
     "server_soak": "requests_leak_100_bytes",
 }
+# Erasing all data fails in every version.
+CHAOS_OPTIONS = ("--faults", "wipe,cut,delay,power", "--trial", "10s", "--seed", "3",
+                 "--runs", "1")
 SHARDS = 3
 SHARD_OPTIONS = ("--engines", "swarm,node", "--runs", "10", "--set=nodes=3")
 
@@ -221,8 +225,29 @@ def write_0_7_0(programs: Programs, scratch: pathlib.Path, out: pathlib.Path) ->
     pack_store(programs, scratch, out / "sharded_campaign")
 
 
+def chaos(programs: Programs, code: int, out: pathlib.Path, *options: Word) -> str:
+    """Runs `chaos --server` on kv_server, and returns its output."""
+    return programs.expect(
+        code, "ci/run_module.sh", "harness.chaos.chaos", programs.path("kv_server").resolve(),
+        programs.path("raftproof").resolve(), "--server", "kv_server", "--out", out,
+        *options).stdout
+
+
+def write_0_8_0(programs: Programs, scratch: pathlib.Path, out: pathlib.Path) -> None:
+    write_violation(programs, scratch, out / "traces/bank", "broken_bank", "--nodes", 3,
+                    "--no-calls-first")
+    for trace in out.glob("traces/bank.*"):
+        require("\nresults: [" in trace.read_text(), f"{trace.name} has no results")
+    chaos(programs, 1, scratch / "chaos", *CHAOS_OPTIONS)
+    (out / "chaos").mkdir()
+    for name in "trace.json", "minimized.json":
+        (trace,) = scratch.glob(f"chaos/*/{name}")
+        shutil.copy(trace, out / "chaos")
+    write_campaign(programs, scratch, out / "campaign", *CAMPAIGN_OPTIONS)
+
+
 WRITERS = {"0.3.0": write_0_3_0, "0.4.0": write_0_4_0, "0.5.0": write_0_5_0,
-           "0.6.0": write_0_6_0, "0.7.0": write_0_7_0}
+           "0.6.0": write_0_6_0, "0.7.0": write_0_7_0, "0.8.0": write_0_8_0}
 
 
 def generate(programs: Programs, scratch: pathlib.Path, out: pathlib.Path,

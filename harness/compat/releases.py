@@ -6,7 +6,7 @@ from harness.support.paths import ROOT
 
 # Oldest first.
 COMMITS = {"0.3.0": "1a9e680", "0.4.0": "b54f26a5", "0.5.0": "d7af7e53",
-           "0.6.0": "094eb435", "0.7.0": "8329a8fa"}
+           "0.6.0": "094eb435", "0.7.0": "8329a8fa", "0.8.0": "49df33a5"}
 FIXTURES: dict[str, pathlib.Path] = {
     release: ROOT / "corpus/compat" / release for release in COMMITS}
 
