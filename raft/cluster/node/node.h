@@ -45,7 +45,6 @@ class IdentityKeeper;
 class Loop;
 class Reply;
 struct DurableStart;
-struct IdentityRecord;
 
 // All calls from any thread, also from the state machine's and from within a
 // Done. Every call has a deadline, in ticks from now, and ends once, by then or
