@@ -2,10 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <boost/asio/buffer.hpp>
 #include <boost/beast/http/basic_parser.hpp>
 #include <boost/beast/http/error.hpp>
 #include <boost/version.hpp>
+#include <cctype>
 #include <limits>
 #include <utility>
 
@@ -40,6 +42,33 @@ class AnyParser {
 
 namespace {
 
+constexpr std::string_view kLineEnd = "\r\n";
+
+// Another parser on the way may end the line at such a character.
+bool HasControlCharacter(std::string_view line) {
+  return std::ranges::any_of(
+      line, [](unsigned char c) { return (c < ' ' && c != '\t') || c == 127; });
+}
+
+// True if the chunk size at the start of `bytes` is 0, as far as it has come.
+bool IsLastChunk(std::string_view bytes) {
+  if (bytes.starts_with(kLineEnd)) bytes.remove_prefix(kLineEnd.size());
+  const size_t end = bytes.find_first_not_of('0');
+  return end != 0 &&
+         (end == std::string_view::npos ||
+          std::isxdigit(static_cast<unsigned char>(bytes[end])) == 0);
+}
+
+// REQUIRES: each line has its end.
+bool AreFieldLines(std::string_view lines) {
+  while (!lines.empty()) {
+    const std::string_view line = lines.substr(0, lines.find(kLineEnd));
+    if (!line.contains(':') || HasControlCharacter(line)) return false;
+    lines.remove_prefix(line.size() + kLineEnd.size());
+  }
+  return true;
+}
+
 template <bool kIsRequest>
 class ParserOf final : public AnyParser,
                        private beast::http::basic_parser<kIsRequest> {
@@ -47,14 +76,10 @@ class ParserOf final : public AnyParser,
   explicit ParserOf(size_t head_bytes_max) {
     this->header_limit(static_cast<uint32_t>(head_bytes_max));
     this->body_limit(boost::none);  // Whoever takes the body bounds it.
-    this->eager(true);
   }
 
   size_t Put(std::string_view bytes, error_code& error) override {
-    if (between_chunks_ && bytes.size() < kLastChunkBytes) {
-      error = beast::http::error::need_more;
-      return 0;
-    }
+    if (between_chunks_ && IsLastChunk(bytes)) return PutLastChunk(bytes, error);
     return this->put(boost::asio::buffer(bytes.data(), bytes.size()), error);
   }
   void PutEnd(error_code& error) override { this->put_eof(error); }
@@ -70,6 +95,31 @@ class ParserOf final : public AnyParser,
   }
 
  private:
+  // Beast does not get the trailer, because version 1.81 acts on its fields as
+  // on those of the head (RFC 9110 §6.5.1). That version would also end the
+  // process on a part of the last chunk.
+  size_t PutLastChunk(std::string_view bytes, error_code& error) {
+    const size_t end = bytes.find("\r\n\r\n", 1);
+    if (end == std::string_view::npos) {
+      error = beast::http::error::need_more;
+      return 0;
+    }
+    const size_t line = bytes.find(kLineEnd, 1);
+    if (!AreFieldLines(bytes.substr(line + kLineEnd.size(), end - line))) {
+      error = beast::http::error::bad_field;
+      return 0;
+    }
+    const std::string chunk = std::string(bytes.substr(0, line)) + "\r\n\r\n";
+    for (size_t read = 0; !error && !done();) {
+      read += this->put(boost::asio::buffer(chunk) + read, error);
+    }
+    // The line is complete, so only a quoted string can lack its end.
+    if (error == beast::http::error::need_more) {
+      error = beast::http::error::bad_chunk_extension;
+    }
+    return end + 2 * kLineEnd.size();
+  }
+
   void on_request_impl(beast::http::verb, string_view method,
                        string_view target, int version, error_code&) override {
     has_request_line = true;
@@ -82,18 +132,14 @@ class ParserOf final : public AnyParser,
   }
   void on_field_impl(beast::http::field, string_view name, string_view value,
                      error_code&) override {
-    // Fields behind the body come too late to be believed.
-    if (head_ended_) return;
     message.headers.Add({name.data(), name.size()},
                         {value.data(), value.size()});
   }
 #if BOOST_VERSION >= 109000
-  // Trailers are ignored. Older versions pass them to on_field_impl.
   void on_trailer_field_impl(beast::http::field, string_view, string_view,
                              error_code&) override {}
 #endif
   void on_header_impl(error_code&) override {
-    head_ended_ = true;
     between_chunks_ = this->chunked();
   }
   void on_body_init_impl(const boost::optional<uint64_t>&,
@@ -109,7 +155,12 @@ class ParserOf final : public AnyParser,
     message.body.append(body.data(), body.size());
     return body.size();
   }
-  void on_chunk_header_impl(uint64_t, string_view, error_code&) override {
+  void on_chunk_header_impl(uint64_t, string_view extensions,
+                            error_code& error) override {
+    // Beast 1.81 takes any byte in a quoted string (RFC 9112 §7.1.1).
+    if (HasControlCharacter({extensions.data(), extensions.size()})) {
+      error = beast::http::error::bad_chunk_extension;
+    }
     between_chunks_ = false;
   }
   size_t on_chunk_body_impl(uint64_t left, string_view body,
@@ -120,11 +171,6 @@ class ParserOf final : public AnyParser,
   }
   void on_finish_impl(error_code&) override {}
 
-  // "0\r\n\r\n", which always comes. Beast 1.81 asserts that it has as many
-  // bytes once it has seen the zero, and would end the process.
-  static constexpr size_t kLastChunkBytes = 5;
-
-  bool head_ended_ = false;
   bool between_chunks_ = false;  // What follows is a chunk's size.
 };
 

@@ -131,6 +131,42 @@ TEST(Parser, ReadsAnEmptyChunkedBodyHoweverItIsCut) {
   }
 }
 
+constexpr std::string_view kChunkedHead =
+    "POST /c HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n";
+
+TEST(Parser, RefusesControlCharactersInChunkFramingHoweverItIsCut) {
+  for (const char* body :
+       {"2;a=\"x\ny\"\r\nab\r\n0\r\n\r\n", "2;a=\"\\\n\"\r\nab\r\n0\r\n\r\n",
+        "2;a\n\r\nab\r\n0\r\n\r\n", "2;a=\"\1\"\r\nab\r\n0\r\n\r\n",
+        "2\r\nab\r\n0;a=\"\n\"\r\n\r\n", "0;a=\"open\r\n\r\n",
+        "0\r\nA: b\nC: d\r\n\r\n", "0\r\nno colon\r\n\r\n"}) {
+    const std::string bytes = std::string(kChunkedHead) + body;
+    for (size_t piece = 1; piece <= bytes.size(); ++piece) {
+      ASSERT_NE(BytesUntilError(Requests(), bytes, piece), 0U) << body << piece;
+    }
+  }
+}
+
+TEST(Parser, IgnoresTheFieldsOfATrailerHoweverItIsCut) {
+  for (const char* field :
+       {"Connection: close", "Proxy-Connection: close", "Connection: \"",
+        "Content-Length: 7", "Transfer-Encoding: chunked"}) {
+    const std::string bytes = std::string(kChunkedHead) +
+                              "002;a=\"\t\"\r\nab\r\n00;b\r\n" + field +
+                              "\r\n\r\n" + std::string(kPut);
+    for (size_t piece = 1; piece <= bytes.size(); ++piece) {
+      Parser parser = Requests();
+      for (size_t at = 0; at < bytes.size(); at += piece) {
+        ASSERT_TRUE(parser.Put(bytes.substr(at, piece))) << field << piece;
+      }
+      ASSERT_TRUE(parser.done() && parser.keep_alive()) << field << piece;
+      EXPECT_EQ(parser.body(), "ab");
+      ASSERT_TRUE(parser.Next());
+      EXPECT_EQ(parser.body(), "abc");
+    }
+  }
+}
+
 // Members of a cluster send one another messages for as long as they live.
 TEST(Parser, GivesAChunkAsSoonAsItIsThere) {
   Parser parser = Requests();
