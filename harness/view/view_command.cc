@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
@@ -132,6 +133,8 @@ int View(Options& options) {
   if (options.story) fmt::print("{}", StoryText(frames));
   if (options.mermaid) fmt::print("{}", MermaidOf(frames));
   if (options.html.empty()) return 0;
+  // The page of a recording holds the users' keys and values.
+  if (recorded) umask(S_IRWXG | S_IRWXO);
   if (const auto written = WriteFile(options.html, PageOf(frames)); !written) {
     return Refuse(written.error().Text());
   }

@@ -1,6 +1,9 @@
 #include "raft/cluster/recording/recorder.h"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -24,6 +27,25 @@ uint64_t Now() {
 Error Refusal(const std::string& path) {
   return {ErrorCode::kIo, fmt::format("cannot write the recording {}: {}", path,
                                       std::strerror(errno))};
+}
+
+// A recording holds commands, so only its owner may read it, also if it exists.
+// Returns null and sets errno on failure.
+std::FILE* OpenForOwner(const std::string& path) {
+  constexpr mode_t kMode = S_IRUSR | S_IWUSR;
+  const int file =
+      open(path.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, kMode);
+  if (file < 0) return nullptr;
+  struct stat status = {};
+  const bool is_private =
+      fstat(file, &status) == 0 &&
+      (!S_ISREG(status.st_mode) || fchmod(file, kMode) == 0);
+  std::FILE* const stream = is_private ? fdopen(file, "a+") : nullptr;
+  if (stream != nullptr) return stream;
+  const int error = errno;
+  close(file);
+  errno = error;
+  return nullptr;
 }
 
 SnapshotPtr WithoutData(const SnapshotPtr& snapshot) {
@@ -59,7 +81,7 @@ Recorder::Recorder(std::string path, File file, NodeId node, Logger* logger)
 
 Result<std::unique_ptr<Recorder>> Recorder::Open(const std::string& path,
                                                  NodeId node, Logger* logger) {
-  File file(std::fopen(path.c_str(), "a+e"));
+  File file(OpenForOwner(path));
   if (file == nullptr) return std::unexpected(Refusal(path));
   std::fseek(file.get(), 0, SEEK_END);
   const bool is_new = std::ftell(file.get()) == 0;
