@@ -127,6 +127,7 @@ void SharedMap<T, kKey>::SetBlock(size_t place, Block block) {
     Block second(std::make_move_iterator(half),
                  std::make_move_iterator(block.end()));
     block.erase(half, block.end());
+    block.shrink_to_fit();
     *at = std::make_shared<const Block>(std::move(block));
     blocks_.insert(at + 1, std::make_shared<const Block>(std::move(second)));
     return;
@@ -160,7 +161,9 @@ void SharedMap<T, kKey>::Put(T element) {
     return;
   }
   const size_t place = BlockOf(element.*kKey);
-  Block block = *blocks_[place];
+  Block block;
+  block.reserve(blocks_[place]->size() + 1);  // An insert would double it.
+  block = *blocks_[place];
   put(block);
   SetBlock(place, std::move(block));
 }
