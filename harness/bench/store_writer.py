@@ -11,7 +11,7 @@ class Writer:
         self.keys = keys
         self.puts = 0
         self.statuses: collections.Counter[int] = collections.Counter()
-        self.tail = b" HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n%s" % (
+        self.tail = b" HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\n%s" % (
             value_bytes,
             b"v" * value_bytes,
         )

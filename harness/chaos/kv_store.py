@@ -35,6 +35,7 @@ class KvStore:
 
     def __init__(self, members):
         self.members = members
+        self.position = 0  # A Raft-Index that some client has seen.
 
     def call(self, client, does, key, argument, new):
         """Returns ok, fail or unknown, and what was read."""
@@ -69,12 +70,12 @@ class KvStore:
                 "write was executed twice")
         return "ok"
 
-    @staticmethod
-    def session(client):
+    def session(self, client):
         if client.number % 2 == 0:
             return {}
         return {"Client-Id": str(client.number),
-                "Client-Sequence": str(client.sequence)}
+                "Client-Sequence": str(client.sequence),
+                "Client-Since": str(self.position)}
 
     def ask(self, client, method, key, body, headers):
         """The answer; None if it is not known what became of the call."""
@@ -84,6 +85,8 @@ class KvStore:
             member = client.random.choice(self.members.offered())
             answer = self.members.ask(member, method, f"/-/kv/{key}", body,
                                       headers, patience=PATIENCE_SECONDS)
+            if answer and "Raft-Index" in answer[1]:
+                self.position = int(answer[1]["Raft-Index"])
             if answer and answer[0] in definite_statuses(method, headers):
                 return answer
             if answer and answer[0] not in (503, 504, 507):

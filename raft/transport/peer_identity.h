@@ -14,7 +14,9 @@ namespace raft {
 
 // The version that this release announces. A leader writes a new kind of entry
 // only after every member has announced a version that can apply it.
-inline constexpr uint64_t kPeerVersion = 1;
+inline constexpr uint64_t kPeerVersion = 2;
+// The first version with ids, library entries and snapshots in chunks.
+inline constexpr uint64_t kPeerVersionWithIds = 1;
 
 // Whether a member's log has an entry of an elected leader. Release 0.4.0 does
 // not report it, nor does a member whose store keeps no ids.

@@ -147,6 +147,14 @@ kv::Command DrawCommand(Draw& draw) {
   return command;
 }
 
+// Entries of older releases have no position.
+std::optional<uint64_t> DrawSince(Draw& draw) {
+  constexpr uint64_t kPositions = 32;
+  const uint64_t form = draw.Below(4);
+  if (form == 0) return std::nullopt;
+  return form == 1 ? kv::kNoPosition : draw.Below(kPositions);
+}
+
 std::string DrawQuery(Draw& draw) {
   using Kind = kv::Question::Kind;
   switch (draw.Below(4)) {
@@ -199,11 +207,17 @@ std::vector<Workload> ServiceWorkloads() {
       .retries = true,
       .name = "kv_server"};
   Workload eviction = sessions;
-  eviction.make = [] { return std::make_unique<ServiceMachine>(2); };
+  eviction.make = [] {
+    auto machine = std::make_unique<ServiceMachine>(2);
+    // As in a cluster without older members.
+    machine->Apply({.data = raft::Payload(kv::EncodeUpgrade({}))}).value();
+    return machine;
+  };
   eviction.command = [](Draw& draw) {
     kv::Command command = DrawCommand(draw);
     command.client = 1 + draw.Below(8);
     command.sequence = 1 + draw.Below(3);
+    command.since = DrawSince(draw);
     return kv::Encode(command);
   };
   eviction.retries = false;

@@ -62,9 +62,7 @@ raft::http::Request MemberRequest(const Call& call) {
     request.method = "PUT";
     request.target += "?learner";
   } else {
-    // A follower passes the routes of raftexample on to the leader.
-    request.target = fmt::format("/{}", call.member);
-    if (call.kind == CallKind::kRemove) request.method = "DELETE";
+    request.method = call.kind == CallKind::kRemove ? "DELETE" : "PUT";
   }
   if (call.has_address())
     request.body = std::string_view(PeerUrl(call.member, call.second_address));
@@ -87,7 +85,7 @@ size_t Clients::Send(const Call& call, OnReply done) {
   const bool uses_http = !run_.settings.is_on_disk();
   const size_t operation =
       uses_http && call.has_key() ? history_.Begin(call) : 0;
-  open_[number] = {call, std::move(done), operation};
+  open_[number] = {call, std::move(done), operation, position_};
   uses_http ? SendRequest(number) : CallNode(number);
   return operation;
 }
@@ -159,6 +157,7 @@ raft::http::Request Clients::RequestOf(const Open& open) const {
   if (call.kind == CallKind::kSessionPut) {
     request.headers.Add("Client-Id", std::to_string(open.operation));
     request.headers.Add("Client-Sequence", "1");
+    request.headers.Add("Client-Since", std::to_string(open.since));
   } else if (call.compares()) {
     const std::optional<std::string> expected =
         history_.ExpectedBy(open.operation);
@@ -198,6 +197,7 @@ void Clients::OnResponse(uint64_t number,
     reply.status = response->status;
     const std::string_view index = response->headers.Get("Raft-Index");
     std::from_chars(index.data(), index.data() + index.size(), reply.index);
+    position_ = std::max(position_, reply.index);
     reply.text = response->body.substr(
         0, response->body.find(reply.status == 200 ? '-' : '\n'));
   } else {
@@ -223,6 +223,9 @@ void Clients::OnResponse(uint64_t number,
   } else if (idle.size() < kIdleConnectionsMax) {
     idle.push_back(std::move(open.http));
   }
+  if (reply.status == 307 && !std::exchange(open.repeated, true)) {
+    return FollowRedirect(number, response->headers.Get("Location"));
+  }
   if (open.operation == 0 || reply.served()) return Finish(number, reply);
 
   if (reply.status != 0 && reply.status != 504) {
@@ -233,6 +236,22 @@ void Clients::OnResponse(uint64_t number,
     return SendRequest(number);
   }
   Finish(number, reply);
+}
+
+void Clients::FollowRedirect(uint64_t number, std::string_view location) {
+  Open& open = open_.at(number);
+  const std::string target = RequestOf(open).target;
+  for (NodeId id = 1; id <= run_.settings.setup.total(); ++id) {
+    if (location !=
+        raft::http::UrlOf({false, Tcp::HostOf(id), kClientPort}) + target)
+      continue;
+    open.call.at = id;
+    return SendRequest(number);
+  }
+  run_.events.Violate(kResponsesAreValid, "redirect",
+                      "member {} redirected a request for {} to '{}'",
+                      open.call.at, target, location);
+  Finish(number, {.status = 307});
 }
 
 void Clients::CheckReply(const Open& open, const Reply& reply) {

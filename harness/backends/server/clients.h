@@ -43,6 +43,7 @@ class Clients {
     Call call;
     OnReply done;
     size_t operation = 0;
+    raft::Index since = 0;  // `position_` before the first attempt.
     bool repeated = false;
     uint64_t incarnation = 0;  // Of the member.
     HttpClient http = {};
@@ -55,6 +56,7 @@ class Clients {
   raft::http::Request RequestOf(const Open& open) const;
   void OnResponse(uint64_t number,
                   const raft::Result<raft::http::Response>& response);
+  void FollowRedirect(uint64_t number, std::string_view location);
   void CheckReply(const Open& open, const Reply& reply);
   void CheckInspection(const Open& open, raft::Index index,
                        std::string_view body);
@@ -67,6 +69,7 @@ class Clients {
   Process process_;
   raft::http::Loop loop_{process_};
   uint64_t last_number_ = 0;
+  raft::Index position_ = 0;  // The highest Raft-Index in any response.
   bool requested_removal_ = false;
   std::map<uint64_t, Open> open_;
   // By member and incarnation. The last one is used next.

@@ -79,12 +79,12 @@ kv::Flags FlagsOf(const Environment& in) {
   flags.join = in.id > settings.setup.nodes;
   for (NodeId id = 1; id <= std::max(in.id, settings.setup.nodes); ++id)
     flags.cluster[id] = PeerUrl(id);
-  flags.host = Tcp::HostOf(in.id);
+  flags.host = settings.redirects != 0 ? Tcp::HostOf(in.id) : "localhost";
   flags.port = kClientPort;
-  flags.own = {false, flags.host, kPeerPort};
+  flags.own = {false, Tcp::HostOf(in.id), kPeerPort};
   flags.lease_reads = settings.leases != 0;
   Override(flags.snapshot_every, settings.snapshot_every);
-  Override(flags.quota_bytes, settings.quota_bytes);
+  flags.quota.bytes = settings.quota();
   return flags;
 }
 
@@ -101,8 +101,11 @@ class KvProgram final : public Program {
     clients.connections_max = raft::http::ServerLimits().connections_max;
     options.peer_listener.limits.connections_max = kv::kPeerConnectionsMax;
     options.service.memory_bytes = [] { return uint64_t{0}; };
+    // The clients have a machine of their own, whatever --listen is.
+    options.client_listener.host = Tcp::HostOf(in_.id);
 
     Adapt(in_, options.node);
+    Override(options.machine.clients_kept, settings.sessions_kept);
     if (settings.is_soak())
       options.machine.clients_kept = options.machine.changes_kept =
           kSoakKeptItems;

@@ -54,6 +54,8 @@ struct Settings {
   uint64_t redial_ms = 0;
   uint64_t probing_ms = 0;
   uint64_t snapshot_response_ms = 0;
+  uint64_t sessions_kept = 0;
+  uint64_t redirects = 0;
 
   // Drawn for the load phases.
   uint64_t write_percent = 0;  // Of the link's rate.
@@ -78,6 +80,8 @@ struct Settings {
   bool is_on_disk() const {
     return phase == Phase::kLoadOnDisk || phase == Phase::kSoakOnDisk;
   }
+  // The shipped quota depends on the machine.
+  uint64_t quota() const { return quota_bytes != 0 ? quota_bytes : 1 << 30; }
   // The most bytes of the head of a client's request.
   uint64_t head_bytes_max() const {
     return head_bytes != 0 ? head_bytes : 16 << 10;

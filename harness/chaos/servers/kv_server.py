@@ -9,6 +9,7 @@ def command(node: int, nodes: tuple[int, ...]) -> str:
     cluster = ",".join(f"http://127.0.0.1:{8000 + peer}" for peer in nodes)
     return (
         f"kv_server --id {node} --cluster {cluster} --port {7000 + node} "
+        "--data . --quota-bytes 1000000000 "
         "--snapshot-every 40 --snapshot-chunk-bytes 1024 --segment-bytes 16384"
     )
 

@@ -19,6 +19,7 @@ def command(node: int, nodes: tuple[int, ...]) -> str:
     cluster = ",".join(f"https://127.0.0.1:{8000 + peer}" for peer in nodes)
     return (
         f"kv_server --id {node} --cluster {cluster} --port {7000 + node} "
+        "--data . --quota-bytes 1000000000 "
         f"--snapshot-every 40 --segment-bytes 16384 {TLS.format('..')}"
     )
 

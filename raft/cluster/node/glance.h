@@ -95,9 +95,10 @@ struct IdentityStatus {
   uint64_t cluster = 0;
   uint64_t directory = 0;
   IdRegistry registry = {};
-  // Members that have not announced kPeerVersion, and so delay every new kind
-  // of entry.
+  // Members that have not announced kPeerVersionWithIds, and so delay the ids.
   std::vector<NodeId> unannounced = {};
+  // The kPeerVersion that each member has last announced; 0: none yet.
+  std::map<NodeId, uint64_t> versions = {};
 };
 
 }  // namespace raft

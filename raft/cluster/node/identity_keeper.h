@@ -93,7 +93,7 @@ class IdentityKeeper : public IdentityGate {
   std::string Refusals() const;
   IdentityStatus Status() const;
   // True if ids are exchanged, and member `id`, or every member, is known to
-  // have at least kPeerVersion.
+  // have at least kPeerVersionWithIds.
   bool HasAnnounced(NodeId id) const;
   bool AllAnnounced() const;
 
@@ -115,6 +115,7 @@ class IdentityKeeper : public IdentityGate {
   Contact ContactOf(NodeId id) const;
   Index PublishedAt() const;
   std::vector<NodeId> Unannounced() const;
+  std::map<NodeId, uint64_t> Versions() const;
   uint64_t ClusterId() const;
 
   const NodeId self_;

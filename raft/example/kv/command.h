@@ -2,12 +2,16 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "raft/base/error.h"
 
 namespace kv {
+
+// As Command::since: the client names no position.
+inline constexpr uint64_t kNoPosition = UINT64_MAX;
 
 struct Command {
   enum class Kind : uint8_t {
@@ -31,6 +35,10 @@ struct Command {
   std::string value = {};  // What is written; else of no effect.
   // kReplace, kDeleteEqual; of kCompareAndSet, empty is also no such key.
   std::string expected = {};
+  // A log index that the client saw before it first sent the command, by which
+  // kv_server tells a new client from an evicted one. Store ignores it. Nothing:
+  // the older kind of entry, which is applied without that check.
+  std::optional<uint64_t> since = std::nullopt;
   friend bool operator==(const Command&, const Command&) = default;
 };
 
@@ -39,5 +47,9 @@ std::string Encode(const Command& command);
 
 // The reverse. kBadBytes, saying what is wrong, for anything else.
 raft::Result<Command> Decode(std::string_view bytes);
+
+// The kind of an encoded command, without decoding the rest. Other bytes give
+// any value.
+Command::Kind KindIn(std::string_view bytes);
 
 }  // namespace kv

@@ -110,6 +110,16 @@ TEST(Command, RefusesEveryPrefix) {
   }
 }
 
+TEST(Command, CarriesItsPositionBeforeTheOlderEncoding) {
+  Command command = Put("k", "v");
+  const std::string older = Encode(command);
+  for (const uint64_t since : {uint64_t{0}, uint64_t{300}, kNoPosition}) {
+    command.since = since;
+    EXPECT_TRUE(Encode(command).ends_with(older));
+    EXPECT_EQ(Decode(Encode(command)), command);
+  }
+}
+
 TEST(Command, RefusesBytesLeftOver) {
   ExpectRefused(Encode(Put("k", "v")) + '\0', "trailing bytes");
 }

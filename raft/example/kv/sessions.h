@@ -43,6 +43,10 @@ class Sessions {
   // After a command of session.client.
   void Put(Session session);
   size_t size() const { return recent_.size() + older_.size(); }
+  // True if the last Put has made the recent clients the older ones.
+  bool just_rotated() const { return recent_.empty() && !older_.empty(); }
+  // True if any Put has.
+  bool ever_rotated() const { return !older_.empty(); }
 
   // Hands all of it to `put`, a session at a time.
   void WriteTo(const Sink& put) const;

@@ -50,6 +50,7 @@ class Store {
 
   // The sequence of the last command of a client; 0 if it had none.
   uint64_t LastOf(uint64_t client) const;
+  const Sessions& sessions() const { return sessions_; }
 
   // All of it, sessions included: equal stores and no others have equal bytes.
   raft::Payload Snapshot() const;

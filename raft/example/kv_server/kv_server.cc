@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <malloc.h>
 #include <signal.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <cstdio>
@@ -46,6 +47,12 @@ int main(int argc, char** argv) {
   // By default glibc raises this, and then keeps freed values in its arenas.
   mallopt(M_MMAP_THRESHOLD, 128 << 10);
   mallopt(M_TRIM_THRESHOLD, 8 << 20);
+  // Each thread's arena would take 64 MiB of what `ulimit -v` allows.
+  rlimit address_space{};
+  if (getrlimit(RLIMIT_AS, &address_space) == 0 &&
+      address_space.rlim_cur != RLIM_INFINITY) {
+    mallopt(M_ARENA_MAX, 1);
+  }
 #endif
   const sigset_t signals = BlockSignals();
   kv::LogOutput output(STDERR_FILENO);

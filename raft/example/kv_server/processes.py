@@ -11,6 +11,8 @@ import signal
 import socket
 import subprocess
 import time
+import urllib.parse
+from typing import Any
 
 AWAIT_SECONDS = 60  # Longer than anything here takes on a busy machine.
 
@@ -138,3 +140,15 @@ class Cluster:
                     return answer
             return None
         return await_that(f"{method} {target}", one_round)
+
+    def follow(self, method: str, target: str, body: bytes | str | None = None,
+               members: list[int] | None = None) -> Any:
+        """As `retry`, and follows redirects to the leader."""
+        def answered() -> Any:
+            answer = self.retry(method, target, body, members=members)
+            if answer[0] == 307:
+                port = urllib.parse.urlsplit(answer[1]["Location"]).port
+                leader = next(i for i in self.ports if self.ports[i] == port)
+                answer = self.ask(leader, method, target, body)
+            return answer and answer[0] not in (307, 503, 504) and answer
+        return await_that(f"{method} {target}", answered)

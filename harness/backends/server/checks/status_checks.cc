@@ -138,8 +138,7 @@ void CheckMetrics(Run& run, const Observed& member, std::string_view body) {
         "raftproof_impossible_messages_total", "raftproof_disk_space_low"}) {
     numbers.Expect(never, 0);
   }
-  if (run.settings.quota_bytes != 0)
-    numbers.Expect("etcd_server_quota_backend_bytes", run.settings.quota_bytes);
+  numbers.Expect("etcd_server_quota_backend_bytes", run.settings.quota());
   numbers.ExpectSize("etcd_debugging_mvcc_keys_total",
                      "etcd_mvcc_db_total_size_in_use_in_bytes");
   if (HasLedThroughout(member)) numbers.Expect("etcd_server_has_leader", 1);

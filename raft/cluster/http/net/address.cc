@@ -82,6 +82,11 @@ std::string UrlOf(const Address& address) {
   return (address.tls ? "https://" : "http://") + HostAndPort(address);
 }
 
+bool IsIpAddress(const std::string& host) {
+  return IpAddressIn(host.contains(':') ? host.substr(0, host.find('%')) : host)
+      .has_value();
+}
+
 bool IsLoopback(const std::string& host) {
   const std::optional<in6_addr> ip = IpAddressIn(host);
   if (!ip) return strcasecmp(host.c_str(), "localhost") == 0;

@@ -27,6 +27,7 @@ std::string HostAndPort(const Address& address);
 // The reverse of ParseAddress.
 std::string UrlOf(const Address& address);
 
+bool IsIpAddress(const std::string& host);
 // Returns true for `localhost` and loopback IP addresses. Resolves nothing.
 bool IsLoopback(const std::string& host);
 // Returns true for the IP addresses that stand for all interfaces.

@@ -123,19 +123,25 @@ Certificate Tls::Own() const {
   return {SSL_CTX_get0_certificate(context), CertificatesIn(chain)};
 }
 
-std::chrono::sys_seconds Tls::AuthorityExpiry() const {
+std::vector<Certificate> Tls::Authorities() const {
   const std::shared_ptr<Loaded> loaded = Current();
   STACK_OF(X509)* const all = X509_STORE_get1_all_certs(
       SSL_CTX_get_cert_store(loaded->accepting.native_handle()));
-  auto earliest = std::chrono::sys_seconds::max();
+  std::vector<Certificate> authorities;
   for (X509* const authority : CertificatesIn(all)) {
-    earliest = std::min(earliest, Certificate(authority, {}).Expiry());
+    authorities.push_back(Certificate(authority, {}));
   }
   sk_X509_pop_free(all, X509_free);
-  return earliest;
+  return authorities;
 }
 
-Result<void> Tls::VerifyOwn() const { return Verify(Own(), Purpose::kAny); }
+std::chrono::sys_seconds Tls::AuthorityExpiry() const {
+  auto earliest = std::chrono::sys_seconds::max();
+  for (const Certificate& authority : Authorities()) {
+    earliest = std::min(earliest, authority.Expiry());
+  }
+  return earliest;
+}
 
 Result<void> Tls::Verify(const Certificate& certificate,
                          Purpose purpose) const {

@@ -8,6 +8,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <vector>
 
 #include "raft/base/error.h"
 #include "raft/cluster/http/net/certificate.h"
@@ -39,14 +40,12 @@ class Tls {
   static Result<std::shared_ptr<Tls>> Load(const TlsFiles& files);
   ~Tls();
 
-  // kBadConfig, saying why, if who believes the same authority would refuse
-  // this node's certificate today.
-  Result<void> VerifyOwn() const;
-
   // kBadConfig with the reason, unless the authority has signed `certificate`
   // and its chain is valid today for `purpose`.
   Result<void> Verify(const Certificate& certificate, Purpose purpose) const;
   Certificate Own() const;
+  // The certificates of the authority's file.
+  std::vector<Certificate> Authorities() const;
   // The earliest expiry among the authority's certificates.
   std::chrono::sys_seconds AuthorityExpiry() const;
 

@@ -192,7 +192,9 @@ TEST_F(TlsTest, VerifiesThePurposeHostAndNameOfACertificate) {
 
 TEST_F(TlsTest, AReloadThatIsRefusedChangesNothing) {
   const auto tls = Loaded(authority_.Sign({.name = "a"}));
-  const auto verify = [](const Tls& fresh) { return fresh.VerifyOwn(); };
+  const auto verify = [](const Tls& fresh) {
+    return fresh.Verify(fresh.Own(), Purpose::kAny);
+  };
   const auto expiry = tls->Own().Expiry();
   EXPECT_FALSE(tls->FilesChanged());
   authority_.Sign({.name = "a", .days = -1});

@@ -24,7 +24,14 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
         options_(std::move(options)),
         server_options_(std::move(server)),
         members_(options_.outbox) {
-    server_options_.origin_policy.check_origin = true;
+    OriginPolicy& policy = server_options_.origin_policy;
+    policy.check_origin = true;
+    // Without TLS, a web page could read the streams by DNS rebinding.
+    if (server_options_.tls == nullptr) {
+      policy.allowed_hosts.push_back(server_options_.host);
+      const Result<Address> own = ParseAddress(options_.own.address);
+      if (own) policy.allowed_hosts.push_back(own->host);
+    }
     options_.on_checksum_mismatch = [this] { ++checksum_mismatches; };
   }
 

@@ -19,15 +19,20 @@ bool IsLocalHost(const Address& local, std::string_view host) {
           (SameWord(host, "localhost") && IsLoopback(local.host)));
 }
 
-bool AllowsHost(const OriginPolicy& policy, std::string_view host,
-                const std::function<Address()>& local) {
-  return ListsHost(policy.allowed_hosts, host) ||
-         ListsHost(policy.own_hosts, host) ||
-         std::ranges::any_of(policy.origins,
-                             [host](const Address& origin) {
-                               return SameWord(origin.host, host);
-                             }) ||
-         IsLocalHost(local(), host);
+// A final dot only marks a name as absolute.
+bool AllowsHost(const OriginPolicy& policy, std::string_view host) {
+  const auto is_named = [&](std::string_view name) {
+    return SameWord(name, "localhost") ||
+           ListsHost(policy.allowed_hosts, name) ||
+           ListsHost(policy.own_hosts, name) ||
+           std::ranges::any_of(policy.origins,
+                               [name](const Address& origin) {
+                                 return SameWord(origin.host, name);
+                               }) ||
+           (policy.more_hosts && ListsHost(policy.more_hosts(), name));
+  };
+  return host.empty() || IsIpAddress(std::string(host)) || is_named(host) ||
+         (host.ends_with('.') && is_named(host.substr(0, host.size() - 1)));
 }
 
 bool AllowsOrigin(const OriginPolicy& policy, const Address& origin,
@@ -61,9 +66,11 @@ std::optional<Address> ParseOrigin(std::string_view text) {
 std::optional<Response> RefuseForeign(const OriginPolicy& policy,
                                       const Request& request,
                                       const std::function<Address()>& local) {
-  if (!policy.allowed_hosts.empty() &&
-      !AllowsHost(policy, HostIn(request.headers.Get("Host")), local)) {
-    return Refusal(421, "the Host header names no host of this server");
+  const std::string_view host = HostIn(request.headers.Get("Host"));
+  if (!policy.allowed_hosts.empty() && !AllowsHost(policy, host) &&
+      std::ranges::count(policy.open_paths, request.path()) == 0) {
+    return Refusal(421, "the Host header names no host of this server: add '" +
+                            std::string(host) + "' to " + policy.hosts_setting);
   }
   if (!policy.check_origin || request.IsRead()) return std::nullopt;
   const std::optional<std::string> field = request.headers.Joined("Origin");

@@ -25,9 +25,16 @@ struct OriginPolicy {
   bool check_origin = false;
   std::vector<std::string> own_hosts = {};
   std::vector<Address> origins = {};
-  // Unless this is empty, refuse with 421 a request whose Host is neither
-  // listed here, nor one of the server's own, nor that of one of `origins`.
+  // Unless this is empty, refuse with 421 a request whose Host is a name other
+  // than these, `localhost`, the server's own and those of `origins`. An IP
+  // address cannot be rebound, and a browser always sends a Host.
   std::vector<std::string> allowed_hosts = {};
+  // Returns further names, which may change. Called on the server's loop.
+  std::function<std::vector<std::string>()> more_hosts = nullptr;
+  // Paths that are served under any Host.
+  std::vector<std::string> open_paths = {};
+  // Where the refusal says that a name can be added.
+  std::string hosts_setting = "OriginPolicy::allowed_hosts";
 };
 
 // Reads SCHEME://HOST or SCHEME://HOST:PORT; nothing if it is neither.

@@ -4,6 +4,7 @@
 
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace raft::http {
 namespace {
@@ -51,11 +52,16 @@ TEST(OriginPolicy, RefusesChangesFromOtherOriginsWhateverTheHost) {
 TEST(OriginPolicy, AnAllowListRefusesOtherHostsForReadsToo) {
   OriginPolicy policy = Checking();
   policy.allowed_hosts = {"kv.test"};
+  policy.more_hosts = [] { return std::vector<std::string>{"member.test"}; };
   for (const char* host :
-       {"kv.test", "KV.test:1", "node1:2379", "proxy.test", "[::1]:2379"}) {
+       {"kv.test", "KV.test:1", "kv.test.", "node1:2379", "proxy.test", "",
+        "[::1]:2379", "[fe80::2%25eth0]", "10.1.2.3:80", "LOCALHOST",
+        "member.test"}) {
     EXPECT_EQ(StatusAt("::1", policy, "GET", {{"Host", host}}), 200U) << host;
   }
-  for (const char* host : {"", "other.test", "kv.test.other.test", "[::2]"}) {
+  for (const char* host :
+       {"other.test", "kv.test.other.test", "127.0.0.1.other.test",
+        "localhost.other.test", "10.1.2.3%.other.test", "."}) {
     EXPECT_EQ(StatusAt("::1", policy, "GET", {{"Host", host}}), 421U) << host;
   }
 }

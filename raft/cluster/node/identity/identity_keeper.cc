@@ -305,7 +305,7 @@ std::vector<NodeId> IdentityKeeper::Unannounced() const {
   std::vector<NodeId> ids;
   if (derived || record_.registry.history != 0) return ids;
   for (const NodeId id : members_) {
-    if (ContactOf(id).version < kPeerVersion) ids.push_back(id);
+    if (ContactOf(id).version < kPeerVersionWithIds) ids.push_back(id);
   }
   return ids;
 }
@@ -390,7 +390,8 @@ IdentityStatus IdentityKeeper::Status() const {
           .cluster = ClusterId(),
           .directory = record_.directory,
           .registry = record_.registry,
-          .unannounced = Unannounced()};
+          .unannounced = Unannounced(),
+          .versions = Versions()};
 }
 
 }  // namespace raft

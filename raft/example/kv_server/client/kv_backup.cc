@@ -4,11 +4,14 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
+#include <filesystem>
 #include <future>
 #include <memory>
+#include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <thread>
 #include <utility>
 
@@ -35,6 +38,26 @@ using SteadyClock = std::chrono::steady_clock;
 constexpr size_t kErrorBytesMax = 4096;
 constexpr std::chrono::milliseconds kRetryPause{100};
 constexpr std::chrono::seconds kProgressInterval{2};
+
+// Returns how long `server` may be silent. It reads its whole store for the
+// checksum before it responds.
+std::chrono::milliseconds SilenceAllowed(KvClientOptions options,
+                                         const std::string& server) {
+  constexpr uint64_t kBytesPerMillisecond = 10'000;
+  const std::chrono::milliseconds patience = options.patience;
+  options.servers = {server};
+  const auto client = KvClient::Make(std::move(options));
+  if (!client) return patience;
+  raft::http::Request request;
+  request.target = "/-/status";
+  const Result<Response> response = (*client)->CallOnce(server, request);
+  if (!response) return patience;
+  const auto status = nlohmann::json::parse(response->body, nullptr, false);
+  const auto bytes = status.find("bytes");
+  if (bytes == status.end() || !bytes->is_number_unsigned()) return patience;
+  return patience + std::chrono::milliseconds(bytes->get<uint64_t>() /
+                                              kBytesPerMillisecond);
+}
 
 // One attempt to fetch a backup into a temporary file, which it removes unless
 // the backup is saved.
@@ -81,6 +104,17 @@ Result<void> Download::OnHead(const Response& head) {
   if (!file) return std::unexpected(file.error());
   if (auto locked = files_.Lock(*file); !locked) return locked;
   file_ = *file;
+  // The remains may be another program's, with any mode.
+  std::error_code error;
+  std::filesystem::permissions(
+      temporary_,
+      std::filesystem::perms::owner_read | std::filesystem::perms::owner_write,
+      error);
+  if (error) {
+    return raft::Fail(raft::ErrorCode::kIo,
+                      fmt::format("cannot restrict {} to its owner: {}",
+                                  temporary_, error.message()));
+  }
   Result<void> emptied = files_.Truncate(*file, 0);
   hopeless_ = !emptied;
   return emptied;
@@ -105,6 +139,7 @@ Result<void> Download::Fetch(const KvClientOptions& options,
                              const std::string& server, bool stale) {
   const auto address = raft::http::ParseAddress(server);
   if (!address) return std::unexpected(address.error());
+  const std::chrono::milliseconds silence = SilenceAllowed(options, server);
   raft::http::Loop loop;
   std::unique_ptr<raft::http::Client> client;
   std::promise<Result<Response>> ended;
@@ -113,8 +148,7 @@ Result<void> Download::Fetch(const KvClientOptions& options,
   loop.RunAndWait([&] {
     client = std::make_unique<raft::http::Client>(
         loop, *address,
-        raft::http::ClientOptions{.tls = options.tls,
-                                  .progress = options.patience});
+        raft::http::ClientOptions{.tls = options.tls, .progress = silence});
     client->Hear(
         request, [this](const Response& head) { return OnHead(head); },
         [this](std::string_view bytes) { return OnBytes(bytes); },
@@ -125,10 +159,6 @@ Result<void> Download::Fetch(const KvClientOptions& options,
   if (!response) return std::unexpected(response.error());
   if (response->status == 200) return {};
   while (refusal_.ends_with('\n')) refusal_.pop_back();
-  if (response->status == 404) {
-    hopeless_ = false;
-    refusal_ = "this member is older than version 0.4.0, and has no backups";
-  }
   return raft::Fail(raft::ErrorCode::kUnavailable, refusal_);
 }
 

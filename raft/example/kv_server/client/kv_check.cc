@@ -83,8 +83,7 @@ CheckJson HashOf(KvClientOptions options, const CheckJson& member,
     }
     if (hash.status == 410) result["skipped"] = true;
     if (address.empty()) continue;
-    result["error"] = hash.status == 404 ? "it is older than version 0.4.0"
-                      : hash.error.empty()
+    result["error"] = hash.error.empty()
                           ? "another member answers at " + server
                           : hash.error;
   }

@@ -20,15 +20,20 @@ using raft::http::Response;
 using std::chrono::milliseconds;
 using Clock = std::chrono::steady_clock;
 
-// A server that is asked again is given some time, and one that is silent does
-// not use up all of it.
+// A server that is asked again is given some time.
 constexpr milliseconds kPause{100};
-constexpr milliseconds kOneServerMax{3'000};
 constexpr size_t kAnswerBytesMax = 1 << 30;
 constexpr size_t kRedirectsMax = 3;  // In a row.
 
+constexpr unsigned kNoSessions = 422;  // With --compat raftexample.
+
 // True if another try may tell more.
 bool IsOpen(unsigned status) { return status == 503 || status == 504; }
+
+// True if the response is the session's, and so holds for every attempt.
+bool IsOfSession(const Response& response) {
+  return response.status != 400 && !response.headers.Get("Raft-Index").empty();
+}
 
 // The address of a server that a redirection leads to: all before the path.
 std::string ServerIn(std::string_view location) {
@@ -63,16 +68,36 @@ KvClient::~KvClient() {
   loop_.RunAndWait([this] { connections_.clear(); });
 }
 
+// The position comes from a linearizable read, because that of a lagging member
+// could be so old that the write is taken for a late retry.
 raft::Result<Response> KvClient::Write(Request request) {
+  const auto deadline = Clock::now() + options_.patience;
+  if (position_.empty()) {
+    Request read;
+    read.target = "/-/members";
+    auto answer = CallUntil(read, Retry::kIdempotent, deadline);
+    if (!answer || answer->status != 200) return answer;
+    position_ = answer->headers.Get("Raft-Index");
+  }
   const Request plain = request;
   request.headers.Add("Client-Id", fmt::to_string(id_));
   request.headers.Add("Client-Sequence", fmt::to_string(++sequence_));
-  const auto answer = Call(std::move(request));
-  return answer && answer->status == 422 ? Call(plain) : answer;
+  request.headers.Add("Client-Since", position_);
+  auto answer = CallUntil(request, Retry::kInSession, deadline);
+  if (answer && answer->status == kNoSessions) {
+    return CallUntil(plain, Retry::kNever, deadline);
+  }
+  position_ = answer ? answer->headers.Get("Raft-Index") : "";
+  return answer;
 }
 
 raft::Result<Response> KvClient::Call(Request request) {
-  const auto deadline = Clock::now() + options_.patience;
+  return CallUntil(request, Retry::kIdempotent,
+                   Clock::now() + options_.patience);
+}
+
+raft::Result<Response> KvClient::CallUntil(const Request& request, Retry retry,
+                                           Clock::time_point deadline) {
   std::string heard = "timed out before contacting a server";
   std::string leader;  // Where a redirection led to.
   std::set<std::string> full;  // The servers that had no room.
@@ -83,7 +108,10 @@ raft::Result<Response> KvClient::Call(Request request) {
     if (left.count() <= 0) return raft::Fail(failure, heard);
     const std::string server =
         leader.empty() ? options_.servers[server_] : std::exchange(leader, {});
-    auto answer = CallOnce(server, request, std::min(left, kOneServerMax));
+    auto answer = CallOnce(server, request,
+                           retry == Retry::kNever
+                               ? left
+                               : std::min(left, kOneServerMax));
     if (answer && answer->status == 307) {
       leader = ServerIn(answer->headers.Get("Location"));
       const auto next = raft::http::ParseAddress(leader);
@@ -110,6 +138,11 @@ raft::Result<Response> KvClient::Call(Request request) {
       if (failure != raft::ErrorCode::kIo) heard = answer->body;
       continue;
     } else if (answer && !IsOpen(answer->status)) {
+      // As above, unless no attempt can have had a session.
+      if (retry == Retry::kInSession && failure == raft::ErrorCode::kIo &&
+          !IsOfSession(*answer) && answer->status != kNoSessions) {
+        return raft::Fail(failure, heard);
+      }
       return answer;
     }
     const bool unknown =
@@ -120,6 +153,9 @@ raft::Result<Response> KvClient::Call(Request request) {
         fmt::format("{}: {}", server,
                     answer ? answer->body : std::string(answer.error().Text()));
     while (heard.ends_with('\n')) heard.pop_back();
+    if (unknown && (retry == Retry::kNever || (answer && IsOfSession(*answer)))) {
+      return raft::Fail(failure, heard);
+    }
     server_ = (server_ + 1) % options_.servers.size();
     redirects = 0;
     if (++tries % options_.servers.size() == 0) {

@@ -31,6 +31,9 @@ struct KvClientOptions {
 // takes effect once. For one thread.
 class KvClient {
  public:
+  // A server that is silent does not use up all of the time.
+  static constexpr std::chrono::milliseconds kOneServerMax{3'000};
+
   // kBadConfig if there is no server, or an address is none.
   static raft::Result<std::unique_ptr<KvClient>> Make(KvClientOptions options);
   ~KvClient();
@@ -39,21 +42,29 @@ class KvClient {
   // last that was heard: kUnavailable if it has surely changed nothing, kIo if
   // that is not known.
   raft::Result<raft::http::Response> Call(raft::http::Request request);
-  // The same, in the session. The cluster keeps those of its last clients only.
-  // Where raftexample takes part there are none, and it may be done twice.
+  // The same, in the session. Where raftexample takes part there are none, so a
+  // write with an unknown outcome is not repeated.
   raft::Result<raft::http::Response> Write(raft::http::Request request);
+  // One attempt at one server. kUnavailable if nothing was sent.
+  raft::Result<raft::http::Response> CallOnce(
+      const std::string& server, const raft::http::Request& request,
+      std::chrono::milliseconds patience = kOneServerMax);
 
   const KvClientOptions& options() const { return options_; }
 
  private:
+  // What makes a second attempt safe after an unknown outcome.
+  enum class Retry : uint8_t { kIdempotent, kInSession, kNever };
+
   explicit KvClient(KvClientOptions options);
-  raft::Result<raft::http::Response> CallOnce(
-      const std::string& server, const raft::http::Request& request,
-      std::chrono::milliseconds patience);
+  raft::Result<raft::http::Response> CallUntil(
+      const raft::http::Request& request, Retry retry,
+      std::chrono::steady_clock::time_point deadline);
 
   const KvClientOptions options_;
   const uint64_t id_;
   uint64_t sequence_ = 0;
+  std::string position_;  // The last Raft-Index of a Write; empty: none yet.
   size_t server_ = 0;  // The one that has answered last.
   raft::http::Loop loop_;
   // Of the loop's thread: connections, by address.

@@ -78,7 +78,7 @@ std::string QueryEncode(std::string_view bytes) {
 raft::Result<raft::http::Response> PrintList(KvClient& client,
                                              const std::string& prefix,
                                              bool json) {
-  std::string spelled = QueryEncode(prefix);
+  const std::string spelled = QueryEncode(prefix);
   std::string after;
   size_t printed = 0;
   for (size_t pages = 1;; ++pages) {
@@ -89,18 +89,9 @@ raft::Result<raft::http::Response> PrintList(KvClient& client,
     if (!response || response->status != 200) return response;
     const std::optional<ListPage> page = ParseListPage(response->body);
     if (!page) return raft::http::Refusal(502, "malformed list response");
-    // A server of 0.3.0 finds a plus sign only if it is not encoded.
-    if (after.empty() && page->pairs.empty() && spelled.contains("%2B") &&
-        !prefix.contains('&')) {
-      spelled = PercentEncode(prefix);
-      pages = 0;
-      continue;
-    }
     for (const auto& [key, value] : page->pairs) {
       const std::string name = DecodeSpelling(key).substr(key.empty() ? 0 : 1);
-      if (name.starts_with(prefix)) {
-        PrintPair(name, key, value, json, printed++ == 0);
-      }
+      PrintPair(name, key, value, json, printed++ == 0);
       after = key;
     }
     if (page->more) continue;

@@ -16,6 +16,7 @@ using raft::http::Tls;
 
 raft::Result<void> Certificates::Load(const Flags& flags) {
   if (!flags.secure()) return {};
+  has_administrators_ = !flags.admin_names.empty();
   peer_host_ = OwnPeerAddress(flags).host;
   if (flags.advertise) advertised_host_ = flags.advertise->host;
   client_.certificate = "--tls-cert " + flags.tls.certificate;
@@ -69,6 +70,23 @@ raft::Result<void> Certificates::Check(const Port& port, const Tls& tls) const {
   if (for_clients && !advertised_host_.empty() &&
       !own.MatchesHost(advertised_host_)) {
     return lacks(advertised_host_, "--advertise");
+  }
+  if (!has_administrators_ || client_.tls == nullptr) return {};
+  return &port == &peer_ ? CheckSeparation(tls, *client_.tls)
+                         : CheckSeparation(*peer_.tls, tls);
+}
+
+// A peer can change the membership and read all data, whatever its name.
+raft::Result<void> Certificates::CheckSeparation(const Tls& peers,
+                                                 const Tls& clients) const {
+  for (const raft::http::Certificate& authority : clients.Authorities()) {
+    if (!peers.Verify(authority, Purpose::kAny)) continue;
+    return raft::Fail(
+        raft::ErrorCode::kBadConfig,
+        fmt::format("--admin-names: {} trusts '{}' of {}, so a client could "
+                    "act as a peer: give it a CA that signs only members, or "
+                    "the members' own certificates",
+                    peer_.authority, authority.Subject(), client_.authority));
   }
   return {};
 }

@@ -18,8 +18,8 @@ class Certificates {
   // `logger` outlives it.
   explicit Certificates(raft::Logger& logger) : logger_(logger) {}
 
-  // Fails if peers would refuse the member's certificate. REQUIRES: called
-  // once, before all else.
+  // Fails if peers would refuse the member's certificate, or with --admin-names
+  // accept a client's. REQUIRES: called once, before all else.
   raft::Result<void> Load(const Flags& flags);
   // Loads the files again if they have changed, or if `forced`. Files that Load
   // would refuse are reported, and the old ones stay in use.
@@ -42,9 +42,12 @@ class Certificates {
   };
 
   raft::Result<void> Check(const Port& port, const raft::http::Tls& tls) const;
+  raft::Result<void> CheckSeparation(const raft::http::Tls& peers,
+                                     const raft::http::Tls& clients) const;
   void Refresh(Port& port, bool forced);
 
   raft::Logger& logger_;
+  bool has_administrators_ = false;
   std::string peer_host_;
   std::string advertised_host_;  // Empty without --advertise.
   Port peer_;

@@ -1,8 +1,10 @@
 #include "raft/example/kv_server/server/disk.h"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
@@ -96,7 +98,11 @@ raft::Result<void> MakeDirectories(const std::filesystem::path& path) {
   const std::filesystem::path parent = path.parent_path();
   const auto above = MakeDirectories(parent);
   if (!above) return above;
-  if (!std::filesystem::create_directory(path, error) && error) {
+  if (mkdir(path.c_str(), S_IRWXU) != 0) {
+    error.assign(errno, std::generic_category());
+  }
+  // Members that share --data may create it at the same time.
+  if (std::error_code unknown; !std::filesystem::is_directory(path, unknown)) {
     return raft::Fail(raft::ErrorCode::kIo,
                       fmt::format("--data: cannot create {}: {}", path.string(),
                                   error.message()));

@@ -1,6 +1,7 @@
 #include "raft/example/kv_server/server/flags.h"
 
 #include <fmt/format.h>
+#include <sys/utsname.h>
 
 #include <CLI/CLI.hpp>
 #include <filesystem>
@@ -9,6 +10,7 @@
 #include <utility>
 
 #include "raft/base/version.h"
+#include "raft/example/kv_server/server/memory_limit.h"
 #include "raft/example/kv_server/server/network_flags.h"
 #include "raft/example/kv_server/store/text.h"
 
@@ -101,6 +103,17 @@ raft::Result<Flags> Checked(Flags flags, const std::string& cluster,
   if (flags.compatible && flags.cluster_id != Flags().cluster_id) {
     return Bad("--cluster-id must be 0x1000 with --compat raftexample");
   }
+  if (!flags.admin_names.empty() && flags.peer_tls.authority.empty()) {
+    return Bad(
+        "--admin-names needs --peer-tls-ca, or a client could act as a peer: "
+        "pass a CA that signs only members, or a file with the members' own "
+        "certificates");
+  }
+  if (flags.data.empty()) {
+    return Bad(
+        "--data is required: name the directory for this member's files; "
+        "'--data .' is the working directory");
+  }
   if (flags.force_new_cluster) {
     flags.cluster = {*self};
     flags.join = false;
@@ -136,10 +149,6 @@ void AddOperationFlags(CLI::App& app, Flags& flags) {
                  "send and load larger snapshots in chunks of this size (1024 "
                  "to 67108864)")
       ->check(Between(1024, 64 << 20));
-  app.add_flag_callback(
-      "--no-raftexample-member-routes",
-      [&flags] { flags.raftexample_member_routes = false; },
-      "reject POST /ID and DELETE /ID, which change the membership");
 }
 
 raft::Result<uint64_t> SnapshotEveryIn(const std::string& text) {
@@ -152,6 +161,11 @@ raft::Result<uint64_t> SnapshotEveryIn(const std::string& text) {
   return Bad(fmt::format(
       "--snapshot-every: {} is neither 'automatic' nor a number from 0 to {}",
       text, kEntriesMax));
+}
+
+std::string MachineName() {
+  utsname system{};
+  return uname(&system) == 0 ? system.nodename : "";
 }
 
 }  // namespace
@@ -200,7 +214,8 @@ raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
                "join a running cluster; add this member there with 'kv add'");
   app.add_option("--listen", flags.host,
                  "IP address or host name to listen on for clients");
-  app.add_option("--data", flags.data, "data directory");
+  app.add_option("--data", flags.data,
+                 "data directory; required, except with --compat");
   app.add_option(
          "--cluster-id", flags.cluster_id,
          "cluster id, the same on all members; by default, initial members "
@@ -216,9 +231,10 @@ raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
   app.add_option("--snapshot-every", snapshot_every,
                  "take a snapshot after this many entries; automatic: when the "
                  "log is as large as the last snapshot, and at least 16 MiB");
-  app.add_option("--quota-bytes", flags.quota_bytes,
+  app.add_option("--quota-bytes", flags.quota.bytes,
                  "reject with status 507 any write that grows keys and values "
-                 "past this size; by default there is no quota")
+                 "past this size; by default, up to a third of the memory "
+                 "that the process may use")
       ->default_str("")
       ->check(CLI::Range(uint64_t{1}, kNoQuota).description(""));
   app.add_option(
@@ -269,6 +285,12 @@ raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
   if (!every) return std::unexpected(every.error());
   flags.snapshot_every = *every;
   flags.explicit_cluster_id = app.count("--cluster-id") > 0;
+  // As raftexample does.
+  if (app.count("--data") == 0 && !compat.empty()) flags.data = ".";
+  if (app.count("--quota-bytes") == 0) {
+    flags.quota = QuotaForMemory(ProcessMemoryLimit(), !compat.empty());
+  }
+  flags.machine_name = MachineName();
   return Checked(std::move(flags), cluster, listen_peers, compat);
 }
 

@@ -24,7 +24,7 @@ struct Flags {
   bool join = false;        // It waits to be added, and founds nothing.
   std::string host;         // Where it listens for clients.
   uint16_t port = 9121;
-  std::string data = ".";
+  std::string data;
   uint64_t cluster_id = 0x1000;  // raftexample's.
   // Of a file of the log, which is made as long as that at once.
   uint64_t segment_bytes = 16'000'000;
@@ -43,17 +43,17 @@ struct Flags {
   bool log_debug = false;
   raft::http::TlsFiles tls;  // All empty: none.
   bool explicit_cluster_id = false;  // --cluster-id was given.
-  uint64_t quota_bytes = kNoQuota;
+  Quota quota;
   std::string restore;  // The backup to create a cluster from; empty: none.
   bool force_new_cluster = false;
   bool repair = false;
   uint64_t snapshot_chunk_bytes = 4 << 20;
-  bool raftexample_member_routes = true;         // POST /ID and DELETE /ID.
   std::optional<raft::http::Address> advertise;  // For clients.
   raft::http::TlsFiles peer_tls;  // What is empty is that of `tls`.
   std::vector<std::string> admin_names;
   std::vector<raft::http::Address> allowed_origins;
   std::vector<std::string> allowed_hosts;
+  std::string machine_name;
 
   bool secure() const { return !tls.certificate.empty(); }
 };

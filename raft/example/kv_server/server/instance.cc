@@ -22,8 +22,7 @@ using raft::LogLevel;
 using raft::http::Tls;
 
 constexpr std::chrono::seconds kAnnounceEvery{1};
-// The longest value, with room for its key, condition and session. Members of
-// release 0.3.0 drop a forwarded command of over 8 MiB, and store up to 10 MiB.
+// The longest value, with room for its key, condition and session.
 constexpr size_t kCommandBytesMax = (8 << 20) + (16 << 10);
 
 // The founders' entries say where they are, but for those of raftexample, which
@@ -95,9 +94,8 @@ InstanceOptions InstanceOptionsOf(const Flags& flags, raft::Logger& logger,
       .lease_reads = flags.lease_reads,
       .patience_ticks = TicksIn(flags.patience_ms, flags),
       .tls = client_tls,
-      .quota_bytes = flags.quota_bytes,
+      .quota = flags.quota,
       .admin_names = flags.admin_names,
-      .raftexample_member_routes = flags.raftexample_member_routes,
       .patience = std::chrono::milliseconds(flags.patience_ms),
       .executor = &executor};
   options.machine = {.compatible = flags.compatible,
@@ -119,11 +117,19 @@ Instance::Instance(const Flags& flags, raft::Logger& logger, Counters& counters,
 raft::Result<void> Instance::Start(const Flags& flags, InstanceOptions options,
                                    std::unique_ptr<raft::LogStore> log) {
   const raft::Index last = log->view().LastIndex();
+  // Neither port is open before the machine exists.
+  options.peer_listener.origin_policy.more_hosts =
+      options.client_listener.origin_policy.more_hosts = [this] {
+        return HostsOf(machine_->summary().members());
+      };
   transport_ = std::make_unique<raft::http::HttpTransport>(
       peer_loop_, options.peers, options.peer_listener);
-  peers_ = std::make_unique<Peers>(options.wrap_transport(*transport_),
-                                   flags.cluster,
-                                   [this] { return peer_loop_.Now(); });
+  peers_ = std::make_unique<Peers>(
+      options.wrap_transport(*transport_), flags.cluster,
+      [this] { return peer_loop_.Now(); },
+      [this](raft::IdentityGate& node) -> raft::IdentityGate& {
+        return gate_.emplace(node, machine_->summary());
+      });
   machine_ = std::make_unique<Machine>(options.machine, *peers_);
   options.node.admit = [this](std::string_view command,
                               const raft::LogLoad& load) {
@@ -245,6 +251,7 @@ std::optional<std::string> Instance::Look(bool& removed) {
       Log(&logger_, LogLevel::kError, "{}", complaint_);
     }
   }
+  service_->ProposeUpgrade();
   if (now >= announced_ + kAnnounceEvery) {
     announced_ = now;
     service_->Announce(advertised_);

@@ -16,6 +16,7 @@
 #include "raft/cluster/node/node.h"
 #include "raft/example/kv_server/server/flags.h"
 #include "raft/example/kv_server/server/peers.h"
+#include "raft/example/kv_server/server/version_gate.h"
 #include "raft/example/kv_server/service/report.h"
 #include "raft/example/kv_server/service/service.h"
 #include "raft/example/kv_server/store/machine.h"
@@ -83,6 +84,7 @@ class Instance {
   std::chrono::steady_clock::time_point announced_;
 
   // Each of these outlives the later ones.
+  std::optional<VersionGate> gate_;
   std::unique_ptr<raft::http::HttpTransport> transport_;
   std::unique_ptr<Peers> peers_;
   std::unique_ptr<Machine> machine_;

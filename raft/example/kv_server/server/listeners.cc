@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace kv {
 namespace {
@@ -39,6 +40,23 @@ bool IsOnOneMachine(const Flags& flags) {
          });
 }
 
+// With TLS a page of another site fails the handshake, so only --allow-host
+// turns the check of Host on.
+raft::http::OriginPolicy HostPolicy(const Flags& flags) {
+  raft::http::OriginPolicy policy{.allowed_hosts = flags.allowed_hosts,
+                                  .hosts_setting = "--allow-host"};
+  std::vector<std::string>& hosts = policy.allowed_hosts;
+  if (flags.secure() && hosts.empty()) return policy;
+  const std::string& machine = flags.machine_name;
+  hosts.insert(hosts.end(), {flags.host, flags.own.host, machine,
+                             machine.substr(0, machine.find('.'))});
+  for (const auto& [id, url] : flags.cluster) {
+    hosts.push_back(raft::http::ParseAddress(url).value().host);
+  }
+  if (flags.advertise) hosts.push_back(flags.advertise->host);
+  return policy;
+}
+
 }  // namespace
 
 Address OwnPeerAddress(const Flags& flags) {
@@ -61,14 +79,16 @@ std::optional<Address> AdvertisedAddress(const Flags& flags, uint16_t port) {
 
 raft::http::ServerOptions PeerListener(const Flags& flags,
                                        std::shared_ptr<raft::http::Tls> tls) {
-  return {.host = HostToListenAt(flags.own.host),
-          .port = flags.own.port,
-          .tls = std::move(tls),
-          .limits = {.connections_max =
-                         std::min(kPeerConnectionsMax, OpenFilesMax() / 4)},
-          .origin_policy = {
-              .own_hosts = {OwnPeerAddress(flags).host, flags.own.host},
-              .allowed_hosts = flags.allowed_hosts}};
+  raft::http::ServerOptions options{
+      .host = HostToListenAt(flags.own.host),
+      .port = flags.own.port,
+      .tls = std::move(tls),
+      .limits = {.connections_max =
+                     std::min(kPeerConnectionsMax, OpenFilesMax() / 4)},
+      .origin_policy = HostPolicy(flags)};
+  options.origin_policy.own_hosts = {OwnPeerAddress(flags).host,
+                                     flags.own.host};
+  return options;
 }
 
 raft::http::ServerOptions ClientListener(const Flags& flags,
@@ -79,10 +99,7 @@ raft::http::ServerOptions ClientListener(const Flags& flags,
       .tls = std::move(tls),
       .limits = {.bytes_max = kClientsBytesMax,
                  .request_bytes_max = kRequestBytesMax},
-      .origin_policy = {.check_origin = true,
-                        .own_hosts = {flags.host},
-                        .origins = flags.allowed_origins,
-                        .allowed_hosts = flags.allowed_hosts},
+      .origin_policy = HostPolicy(flags),
       // A cached response would be a stale read.
       .cache_control = "no-store"};
   const size_t files = OpenFilesMax();
@@ -90,11 +107,27 @@ raft::http::ServerOptions ClientListener(const Flags& flags,
       std::min(options.limits.connections_max,
                std::max(files / 4, files - std::min(files, kReservedFiles)));
   raft::http::OriginPolicy& policy = options.origin_policy;
+  policy.check_origin = true;
+  policy.own_hosts = {flags.host};
+  policy.origins = flags.allowed_origins;
+  // Monitors use any name, and these responses hold no data.
+  policy.open_paths = {"/-/livez", "/-/readyz", "/-/metrics"};
   if (!IsLoopback(flags.host)) {
     policy.own_hosts.push_back(OwnPeerAddress(flags).host);
   }
   if (flags.advertise) policy.origins.push_back(*flags.advertise);
   return options;
+}
+
+std::vector<std::string> HostsOf(const Members& members) {
+  std::vector<std::string> hosts;
+  for (const auto& [id, member] : members.there) {
+    for (const std::string* url : {&member.peers, &member.clients}) {
+      const auto address = raft::http::ParseAddress(*url);
+      if (address) hosts.push_back(address->host);
+    }
+  }
+  return hosts;
 }
 
 }  // namespace kv

@@ -4,11 +4,14 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "raft/cluster/http/net/address.h"
 #include "raft/cluster/http/net/tls.h"
 #include "raft/cluster/http/web/server.h"
 #include "raft/example/kv_server/server/flags.h"
+#include "raft/example/kv_server/store/members.h"
 
 namespace kv {
 
@@ -29,5 +32,8 @@ raft::http::ServerOptions PeerListener(const Flags& flags,
                                        std::shared_ptr<raft::http::Tls> tls);
 raft::http::ServerOptions ClientListener(const Flags& flags,
                                          std::shared_ptr<raft::http::Tls> tls);
+
+// The hosts in the members' peer and client URLs.
+std::vector<std::string> HostsOf(const Members& members);
 
 }  // namespace kv

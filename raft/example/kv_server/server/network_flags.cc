@@ -35,7 +35,8 @@ CLI::Option* AddListFlag(CLI::App& app, const std::string& name,
 void AddAccessFlags(CLI::App& app, Flags& flags) {
   AddListFlag(app, "--admin-names", "NAME",
               "allow membership changes, transfers and backups only to "
-              "certificates with one of these common or alternative names",
+              "certificates with one of these common or alternative names; "
+              "needs --peer-tls-ca",
               [&flags](const std::string& name) {
                 flags.admin_names.push_back(name);
                 return true;
@@ -50,8 +51,8 @@ void AddAccessFlags(CLI::App& app, Flags& flags) {
                 return origin.has_value();
               });
   AddListFlag(app, "--allow-host", "HOST",
-              "refuse requests whose Host header is neither one of these nor "
-              "one of the server's own",
+              "accept these names in the Host header, besides IP addresses "
+              "and the names of this machine and the members",
               [&flags](const std::string& host) {
                 const auto url =
                     raft::http::ParseAddress("http://" + host + ":1");

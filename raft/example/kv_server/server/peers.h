@@ -29,12 +29,17 @@ class Peers : public raft::PeerTransport, public Roster {
   // How long a removed member is still talked to.
   static constexpr std::chrono::seconds kFarewell{2};
 
-  // `addresses` are those with which the server begins.
+  using WrapGate = std::function<raft::IdentityGate&(raft::IdentityGate&)>;
+
+  // `addresses` are those with which the server begins. `wrap_gate` returns the
+  // gate that the transport calls in place of the node's.
   Peers(raft::PeerTransport& transport,
         std::map<raft::NodeId, std::string> addresses,
-        std::function<Clock::time_point()> now = Clock::now)
+        std::function<Clock::time_point()> now = Clock::now,
+        WrapGate wrap_gate = std::identity())
       : transport_(transport),
         now_(std::move(now)),
+        wrap_gate_(std::move(wrap_gate)),
         addresses_(addresses),
         fallback_(std::move(addresses)) {}
 
@@ -45,7 +50,7 @@ class Peers : public raft::PeerTransport, public Roster {
   void RemoveMember(raft::NodeId id) override;
   void Stop() override { transport_.Stop(); }
   std::optional<uint64_t> CarryIdentity(raft::IdentityGate& gate) override {
-    return transport_.CarryIdentity(gate);
+    return transport_.CarryIdentity(wrap_gate_(gate));
   }
   raft::TransportLimits limits() const override { return transport_.limits(); }
   std::optional<uint64_t> BulkBytesFrom(raft::NodeId id) const override {
@@ -68,6 +73,7 @@ class Peers : public raft::PeerTransport, public Roster {
  private:
   raft::PeerTransport& transport_;
   const std::function<Clock::time_point()> now_;
+  const WrapGate wrap_gate_;
   std::mutex mutex_;
   bool started_ = false;                           // Under mutex_, as the next.
   std::map<raft::NodeId, std::string> addresses_;  // Of who was not set yet.

@@ -52,6 +52,13 @@ Query QueryOf(const Request& request) {
   return query;
 }
 
+// In a query, a plus sign is a space.
+std::optional<std::string> QueryDecode(std::string_view value) {
+  std::string text(value);
+  std::ranges::replace(text, '+', ' ');
+  return PercentDecode(text);
+}
+
 // A parameter that nobody knows is a misspelt one, and would change the
 // meaning.
 std::optional<std::string_view> UnknownIn(
@@ -110,13 +117,18 @@ void MoveConditionsToCommand(Call& call) {
 std::optional<Response> AddSession(const Request& request, Command& command) {
   const auto client = HeaderIn(request, "Client-Id");
   const auto sequence = HeaderIn(request, "Client-Sequence");
-  if (!client && !sequence) return std::nullopt;
+  const auto since = HeaderIn(request, "Client-Since");
+  if (!client && !sequence && !since) return std::nullopt;
   const auto id = NumberFrom(client.value_or(""));
   const auto number = NumberFrom(sequence.value_or(""));
   if (!id || !number || *number == 0) {
     return Refusal(400,
                    "Client-Id and Client-Sequence must be sent together, as "
                    "numbers; sequences start at 1");
+  }
+  command.since = since ? NumberFrom(*since) : kNoPosition;
+  if (!command.since || (since && command.since == kNoPosition)) {
+    return Refusal(400, "Client-Since must be the Raft-Index of a response");
   }
   command.client = *id;
   command.sequence = *number;
@@ -145,10 +157,12 @@ CallOrRefusal ListCall(const Query& query) {
   if (auto refusal = AddLevel(query, call)) return std::unexpected(*refusal);
   call.command.key = '/';
   if (const auto prefix = query.find("prefix"); prefix != query.end()) {
-    call.command.key += prefix->second;
+    const auto name = QueryDecode(prefix->second);
+    if (!name) return Refuse(400, "prefix must be percent-encoded");
+    call.command.key += PercentEncode(*name);
   }
   if (const auto after = query.find("after"); after != query.end()) {
-    auto key = PercentDecode(after->second);
+    auto key = QueryDecode(after->second);
     if (!key) return Refuse(400, "after must be a percent-encoded key");
     call.after = *std::move(key);
   }
@@ -185,21 +199,24 @@ CallOrRefusal WriteCall(const Request& request, Call call, bool compatible) {
   return call;
 }
 
-// No stored key is longer than the limit, in whatever spelling.
-Call CallForSpelling(std::string_view spelling) {
+// No stored key is longer than the limit, in whatever spelling. A name whose
+// canonical spelling is longer cannot be put: its other spellings would be
+// different keys.
+Call CallForSpelling(const Request& request, std::string_view spelling) {
   Call call;
   call.command.key = spelling;
   if (IsCanonicalSpelling(spelling)) return call;
   std::string canonical = CanonicalSpelling(spelling);
-  if (canonical.size() > kKeyBytesMax) return call;
-  call.resolves = spelling.size() <= kKeyBytesMax;
+  const bool fits = canonical.size() <= kKeyBytesMax;
+  if (!fits && request.method != "PUT") return call;
+  call.resolves = fits && spelling.size() <= kKeyBytesMax;
   if (!call.resolves) call.command.key = std::move(canonical);
   return call;
 }
 
 CallOrRefusal CallForStoredKey(const Request& request,
                                std::string_view encoded) {
-  std::optional<std::string> key = PercentDecode(encoded);
+  std::optional<std::string> key = QueryDecode(encoded);
   if (!key) return Refuse(400, "key must be a percent-encoded stored key");
   const auto ends_target = [](unsigned char c) { return c <= ' ' || c == 127; };
   if (request.method == "PUT" &&
@@ -224,8 +241,8 @@ CallOrRefusal KeyCall(const Request& request, std::string_view key,
                  "unknown parameter {}; write a question mark in a key as %3F",
                  *unknown));
   }
-  CallOrRefusal call =
-      exact ? CallForStoredKey(request, exact.mapped()) : CallForSpelling(key);
+  CallOrRefusal call = exact ? CallForStoredKey(request, exact.mapped())
+                             : CallForSpelling(request, key);
   if (!call) return call;
   if (request.IsRead()) {
     auto refusal = AddLevel(query, *call);
@@ -317,12 +334,23 @@ CallOrRefusal OldMemberCall(const Request& request) {
   if (!id || *id == raft::kNone || raft::IsLocalTarget(*id)) {
     return Refuse(
         400, fmt::format("{} /ID changes the membership, but {} is not a "
-                         "member id; to delete a key, use DELETE /-/kv/KEY",
+                         "member id",
                          request.method, request.target));
   }
   return Call{.kind = request.method == "POST" ? Kind::kAdd : Kind::kRemove,
-              .member = *id,
-              .old = true};
+              .member = *id};
+}
+
+// Either reading of such a request could destroy what the other one keeps.
+std::unexpected<Response> AmbiguousRoute(const Request& request) {
+  std::unexpected<Response> refusal = WrongMethod("PUT, GET");
+  refusal.error().body =
+      request.method == "POST"
+          ? "to add a member, use PUT /-/members/ID; to write a key, use PUT "
+            "/-/kv/KEY\n"
+          : "to delete a key, use DELETE /-/kv/KEY; to remove a member, use "
+            "DELETE /-/members/ID\n";
+  return refusal;
 }
 
 }  // namespace
@@ -359,15 +387,17 @@ CallOrRefusal CallFrom(const Request& request, bool compatible) {
         404, "page not found; for a key that starts with /-/, use /-/kv/-/");
   }
   if (request.method == "POST" || request.method == "DELETE") {
-    return OldMemberCall(request);
+    return compatible ? OldMemberCall(request) : AmbiguousRoute(request);
   }
-  Call call;
-  call.command.key = request.target;
+  Call call = compatible ? Call{.command = {.key = request.target}}
+                         : CallForSpelling(request, request.target);
   if (request.IsRead()) {
     (void)AddConditions(request, call);
     return call;
   }
-  if (request.method != "PUT") return WrongMethod("PUT, GET, POST, DELETE");
+  if (request.method != "PUT") {
+    return WrongMethod(compatible ? "PUT, GET, POST, DELETE" : "PUT, GET");
+  }
   return WriteCall(request, std::move(call), compatible);
 }
 

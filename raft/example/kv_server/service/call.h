@@ -2,10 +2,11 @@
 //
 // Two interfaces in one. That of etcd's raftexample, where a key is the whole
 // target of the request:
-//   PUT /KEY, GET /KEY, POST /ID (adds a member), DELETE /ID (removes it)
+//   PUT /KEY, GET /KEY
+//   POST /ID (adds a member), DELETE /ID (removes it): only with --compat
 // and below /-/ what it lacks, where /-/kv/K is the key /K:
 //   GET PUT DELETE /-/kv/KEY     If-Match, If-None-Match,
-//                                Client-Id and Client-Sequence: a session,
+//                                Client-Id, -Sequence and -Since: a session,
 //                                ?level=linearizable|lease|stale
 //   GET PUT DELETE /-/kv/?key=K  the same for the key stored exactly as K
 //   GET /-/kv/?prefix=K          ?limit=N; ends at about 1 MiB with "more": go
@@ -17,8 +18,7 @@
 //   GET /-/backup /-/hash        see docs/operations.md
 //   GET /-/ /-/status /-/livez /-/readyz /-/metrics /-/identity
 // HEAD works wherever GET does.
-// PUT /KEY takes conditions and sessions, too. The sessions of the last 10,000
-// clients are kept: what an earlier one sends again takes effect again.
+// PUT /KEY takes conditions and sessions, too.
 #pragma once
 
 #include <cstdint>
@@ -65,7 +65,6 @@ struct Call {
   uint64_t limit = kListedMax;  // kList.
   std::string after = {};       // kList.
   raft::NodeId member = raft::kNone;
-  bool old = false;          // Came through raftexample's interface.
   bool learner = false;      // kAdd.
   std::string address = {};  // kAdd, kUpdate.
   // kGet and kWrite: the key is spelled in another than the canonical way.

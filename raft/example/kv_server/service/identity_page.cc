@@ -1,7 +1,6 @@
 #include "raft/example/kv_server/service/identity_page.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <cstdint>
 #include <nlohmann/json.hpp>
@@ -16,14 +15,6 @@ namespace {
 // Strings, because JavaScript rounds numbers of 64 bits.
 std::string Hex(uint64_t id) { return fmt::format("{:#x}", id); }
 
-std::string WhyUnpublished(const raft::IdentityStatus& status) {
-  if (status.unannounced.empty()) return "no leader has published ids yet";
-  return fmt::format(
-      "ids are published once every member has announced version 0.4.0 or "
-      "later; still waiting for member {}",
-      fmt::join(status.unannounced, ", member "));
-}
-
 }  // namespace
 
 raft::http::Response IdentityResponse(const raft::IdentityStatus& status) {
@@ -32,8 +23,8 @@ raft::http::Response IdentityResponse(const raft::IdentityStatus& status) {
         422, "members exchange no ids with --compat raftexample");
   }
   if (status.registry.history == 0) {
-    return FailureOf(
-        {.outcome = raft::Outcome::kRefused, .detail = WhyUnpublished(status)});
+    return FailureOf({.outcome = raft::Outcome::kRefused,
+                      .detail = "no leader has published ids yet"});
   }
   auto members = nlohmann::ordered_json::array();
   for (const auto& [id, directory] : status.registry.directories) {

@@ -6,8 +6,7 @@
 
 namespace kv {
 
-// 200 with the ids as JSON once the cluster has published them. Until then 503,
-// which names the members that have not announced support.
+// 200 with the ids as JSON once the cluster has published them. Until then 503.
 raft::http::Response IdentityResponse(const raft::IdentityStatus& status);
 
 }  // namespace kv

@@ -67,7 +67,8 @@ std::string StatusJson(const Report& report) {
                      {"keys", report.keys},
                      {"bytes", report.pair_bytes},
                      {"refilling", report.node.problems.refilling},
-                     {"differs_from", report.node.divergence.peers}};
+                     {"differs_from", report.node.divergence.peers},
+                     {"checks_sessions", report.checks_sessions}};
   // The complaint may quote a path that is not UTF-8.
   return json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
 }

@@ -37,14 +37,13 @@ struct ServiceOptions {
   uint64_t patience_ticks = 50;
   uint64_t value_bytes_max = 8 << 20;
   std::shared_ptr<raft::http::Tls> tls = nullptr;  // Null: no https.
-  uint64_t quota_bytes = kNoQuota;
+  Quota quota = {};
   // Returns Machine::pair_bytes.
   std::function<uint64_t()> pair_bytes = [] { return uint64_t{0}; };
   std::vector<std::string> admin_names = {};  // See access.h.
   // Returns text to append to the metrics. Called from any thread.
   std::function<std::string()> more_metrics = [] { return std::string(); };
   const StateSummary* summary = nullptr;  // Machine::summary. Required.
-  bool raftexample_member_routes = true;
   std::chrono::milliseconds patience{5000};  // `patience_ticks` as a duration.
   raft::Executor* executor = &raft::ThreadExecutor();  // That of the node.
   // Returns the size of the process. Null: the operating system is queried.
@@ -72,6 +71,9 @@ class Service : public raft::http::Handler {
   // Tells the cluster where clients reach this service, unless it knows. To be
   // called now and then, from any thread.
   void Announce(const std::string& address);
+  // On a leader, turns the session checks on once every member has announced
+  // kSessionChecksVersion. To be called as Announce is.
+  void ProposeUpgrade();
   // It never waits for the state machine. From any thread but the node's own.
   raft::Result<Report> GetReport() const;
   QuorumWatch& quorum() { return quorum_; }
@@ -103,20 +105,22 @@ class Service : public raft::http::Handler {
   raft::http::Response MemberList(const Call& call,
                                   const raft::Answer& came) const;
   void AddStorageTo(Report& report) const;
+  // service_sessions.cc
+  void CheckSessionThenWrite(Call call, AnswerPtr answer);
+  std::string VersionAdvice() const;
   // service_writes.cc
+  uint64_t QuotaInForce(const raft::LogLoad& load) const;
   bool FitsQuota(const Command& command, uint64_t replaced_bytes) const;
   void Write(Call call, AnswerPtr answer);
-  void WriteBesideOldMembers(Call call, AnswerPtr answer);
+  void WriteBesideRaftexample(Call call, AnswerPtr answer);
   void WriteWithinQuota(Call call, AnswerPtr answer);
   void ProposeUnlessGrowing(Call call, AnswerPtr answer);
   void Propose(Call call, AnswerPtr answer);
 
   // service_forward.cc
   void Change(Call call, raft::http::Request&& request, AnswerPtr answer);
-  void SendToLeader(const raft::http::Request& request, bool may_redirect,
-                    const Members& members, const AnswerPtr& answer);
-  void PassToClientPort(raft::http::Request request, const std::string& url,
-                        const AnswerPtr& answer);
+  void SendToLeader(const raft::http::Request& request, const Members& members,
+                    const AnswerPtr& answer);
   void TakePassedOn(std::string_view bytes, raft::http::Answer answer);
 
   void Weigh(Wish wish);
@@ -134,6 +138,8 @@ class Service : public raft::http::Handler {
   Counters& counters_;
   raft::http::Loop& loop_;
   std::atomic<uint64_t> number_;  // Makes commands unique: the next one.
+  std::atomic<uint64_t> writing_bytes_ = 0;  // Of the puts in progress.
+  std::atomic<bool> upgrading_ = false;      // That entry is in progress.
   std::vector<Wish> postponed_;
   std::optional<raft::http::Timer> pause_;  // Until they are weighed again.
   LongReads long_reads_{loop_, 32 << 20};

@@ -1,20 +1,17 @@
 // Gets a membership change to the leader, which alone knows who is reachable.
 //
-// A client is redirected if it can reach the leader and follows redirects,
-// which raftexample's clients do not. Otherwise the follower passes the request
-// on over the peer port, after it has checked the client's certificate. With
-// --compat the leader may be raftexample, and the follower proposes the change.
+// A client is redirected if it can reach the leader. Otherwise the follower
+// passes the request on over the peer port, after it has checked the client's
+// certificate. With --compat the leader may be raftexample, and the follower
+// proposes the change.
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
-#include <vector>
 
 #include "raft/cluster/http/net/address.h"
-#include "raft/cluster/http/web/client.h"
 #include "raft/example/kv/bytes.h"
 #include "raft/example/kv_server/service/responses.h"
 #include "raft/example/kv_server/service/service.h"
@@ -36,12 +33,11 @@ Response TryAgain(std::string_view why) {
 }
 
 // Returns the leader's client URL as the clients of `self` can use it, or an
-// empty string. Release 0.3.0 announces whatever it listens on.
+// empty string.
 std::string ReachableClientUrl(const Member& leader, const Member& self) {
-  auto clients = raft::http::ParseAddress(leader.clients);
+  const auto clients = raft::http::ParseAddress(leader.clients);
   const auto peers = raft::http::ParseAddress(leader.peers);
   if (!clients || !peers) return clients ? leader.clients : "";
-  if (raft::http::IsWildcard(clients->host)) clients->host = peers->host;
   const auto own = raft::http::ParseAddress(self.peers);
   const bool same_machine =
       raft::http::IsLoopback(peers->host) || (own && own->host == peers->host);
@@ -101,24 +97,20 @@ void Service::Change(Call call, Request&& request, AnswerPtr answer) {
                  std::move(request.target),
                  {},
                  std::move(request.body)};
-  if (call.old) {
-    passed.method = call.kind == Call::Kind::kRemove ? "DELETE" : "PUT";
-    passed.target = fmt::format("/-/members/{}", call.member);
-  }
   node_.ReadLocally(EncodeQuestion({.kind = Question::Kind::kMembers}),
                     options_.patience_ticks,
-                    [this, passed = std::move(passed), old = call.old,
+                    [this, passed = std::move(passed),
                      answer = std::move(answer)](raft::Answer&& came) {
                       if (came.outcome != raft::Outcome::kApplied) {
                         return answer->Send(FailureOf(came));
                       }
                       Reader reader(came.value);
-                      SendToLeader(passed, !old, ReadMembers(reader), answer);
+                      SendToLeader(passed, ReadMembers(reader), answer);
                     });
 }
 
-void Service::SendToLeader(const Request& request, bool may_redirect,
-                           const Members& members, const AnswerPtr& answer) {
+void Service::SendToLeader(const Request& request, const Members& members,
+                           const AnswerPtr& answer) {
   const raft::NodeId id = node_.GetGlance().soft_state.lead;
   const auto leader = members.there.find(id);
   if (leader == members.there.end() || id == options_.id) {
@@ -128,45 +120,17 @@ void Service::SendToLeader(const Request& request, bool may_redirect,
   const auto self = members.there.find(options_.id);
   const std::string url = ReachableClientUrl(
       leader->second, self == members.there.end() ? Member() : self->second);
-  if (may_redirect && !url.empty()) {
+  if (!url.empty()) {
     Response response =
         Refusal(307, "membership changes must be sent to the leader");
     response.headers.Add("Location", url + request.target);
     return answer->Send(std::move(response));
   }
-  const std::vector<raft::NodeId> old = node_.GetIdentity().unannounced;
-  if (std::ranges::find(old, id) == old.end()) {
-    std::string bytes;
-    AppendString(bytes, request.method);
-    AppendString(bytes, request.target);
-    AppendString(bytes, request.body);
-    return transport_.CallMember(id, std::move(bytes), kLeaderPatience,
-                                 Relay(answer));
-  }
-  if (!url.empty()) return PassToClientPort(request, url, answer);
-  answer->Send(TryAgain(fmt::format(
-      "the leader, member {}, runs 0.3.0 and has announced no client address "
-      "that is reachable from here: send the request on its machine",
-      id)));
-}
-
-// For a leader of 0.3.0.
-void Service::PassToClientPort(Request request, const std::string& url,
-                               const AnswerPtr& answer) {
-  loop_.Post([this, url, answer, request = std::move(request)]() mutable {
-    const auto address = raft::http::ParseAddress(url);
-    if (!address) return answer->Send(TryAgain(address.error().Text()));
-    const auto client = std::make_shared<raft::http::Client>(
-        loop_, *address, raft::http::ClientOptions{.tls = options_.tls});
-    client->Call(
-        std::move(request), {}, kLeaderPatience,
-        [client, relay = Relay(answer)](raft::Result<Response> came) mutable {
-          if (!came && !client->has_sent()) {
-            came.error().code = raft::ErrorCode::kUnavailable;
-          }
-          relay(std::move(came));
-        });
-  });
+  std::string bytes;
+  AppendString(bytes, request.method);
+  AppendString(bytes, request.target);
+  AppendString(bytes, request.body);
+  transport_.CallMember(id, std::move(bytes), kLeaderPatience, Relay(answer));
 }
 
 void Service::TakePassedOn(std::string_view bytes, raft::http::Answer answer) {

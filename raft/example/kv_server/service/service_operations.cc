@@ -65,12 +65,6 @@ bool NeedsLeader(const Call& call) {
 }  // namespace
 
 std::optional<Response> Service::RefuseToOperate(const Call& call) const {
-  if (call.old && !options_.raftexample_member_routes) {
-    return raft::http::Refusal(
-        403,
-        "POST /ID and DELETE /ID are turned off: change the membership under "
-        "/-/members/, and delete keys under /-/kv/");
-  }
   std::string advice = QuorumAdvice();
   if (advice.empty() || !NeedsLeader(call)) return std::nullopt;
   return RetryLater(std::move(advice));
@@ -137,12 +131,14 @@ Response Service::MemberList(const Call& call, const raft::Answer& came) const {
 
 void Service::AddStorageTo(Report& report) const {
   const PairTotals totals = options_.summary->Newest();
-  const uint64_t quota = EffectiveQuota(options_.quota_bytes, report.node.load);
+  const uint64_t quota = QuotaInForce(report.node.load);
   report.members = options_.summary->members();
   report.keys = totals.keys;
   report.pair_bytes = totals.bytes;
   report.quota_bytes = quota == kNoQuota ? 0 : quota;
-  for (const std::string& advice : {QuorumAdvice(), quorum_.dial_advice()}) {
+  report.checks_sessions = options_.summary->checks_sessions();
+  for (const std::string& advice :
+       {QuorumAdvice(), VersionAdvice(), quorum_.dial_advice()}) {
     if (advice.empty()) continue;
     report.complaint += (report.complaint.empty() ? "" : "; ") + advice;
   }

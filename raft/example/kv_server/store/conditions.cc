@@ -48,14 +48,7 @@ std::optional<TagList> ParseQuotedTags(std::string_view rest, bool weak) {
 
 std::optional<TagList> ParseTagList(std::string_view field, bool weak) {
   if (field == "*") return TagList{.any = true};
-  if (auto tags = ParseQuotedTags(field, weak)) return tags;
-  // Release 0.3.0 accepts a single value with unescaped quotes in it.
-  TagList tags;
-  if (field.size() >= 2 && field.starts_with('"') && field.ends_with('"') &&
-      AddOpaqueTag(field.substr(1, field.size() - 2), tags)) {
-    return tags;
-  }
-  return std::nullopt;
+  return ParseQuotedTags(field, weak);
 }
 
 bool Matches(const TagList& tags, std::string_view value, Digest digest) {

@@ -10,6 +10,8 @@ constexpr uint64_t kOk = 1;
 constexpr uint64_t kFound = 2;
 constexpr uint64_t kStale = 4;
 constexpr uint64_t kHoldsDigest = 8;
+constexpr uint64_t kMayBeEvicted = 16;
+constexpr uint64_t kFuturePosition = 32;
 constexpr char kTooLongByte = '!';
 
 // These strings never leave the process.
@@ -43,6 +45,23 @@ raft::Result<Announcement> DecodeAnnouncement(std::string_view bytes) {
   return announcement;
 }
 
+std::string EncodeUpgrade(const std::set<raft::NodeId>& upgraded) {
+  std::string text;
+  AppendNumber(text, kSessionChecksVersion);
+  for (const raft::NodeId id : upgraded) AppendNumber(text, id);
+  return EncodeAnnouncement({raft::kNone, text});
+}
+
+std::optional<std::set<raft::NodeId>> UpgradeIn(const Announcement& said) {
+  Reader reader(said.clients);
+  if (said.id != raft::kNone || reader.Number() != kSessionChecksVersion) {
+    return std::nullopt;
+  }
+  std::set<raft::NodeId> upgraded;
+  while (!reader.Rest().empty()) upgraded.insert(reader.Number());
+  return upgraded;
+}
+
 std::string EncodeOutcome(const Outcome& outcome) {
   std::string bytes;
   AppendNumber(bytes, (outcome.ok ? kOk : 0) | (outcome.found ? kFound : 0) |
@@ -71,6 +90,20 @@ std::string EncodeRefusalWithDigest(std::string_view digest) {
 
 bool HoldsDigest(std::string_view outcome) {
   return (static_cast<uint8_t>(outcome.at(0)) & kHoldsDigest) != 0;
+}
+
+std::string EncodeSessionRefusal(SessionRefusal refusal) {
+  std::string bytes;
+  AppendNumber(bytes, refusal == SessionRefusal::kMayBeEvicted ? kMayBeEvicted
+                                                               : kFuturePosition);
+  return bytes;
+}
+
+std::optional<SessionRefusal> SessionRefusalIn(std::string_view outcome) {
+  const auto flags = static_cast<uint8_t>(outcome.at(0));
+  if (flags == kMayBeEvicted) return SessionRefusal::kMayBeEvicted;
+  if (flags == kFuturePosition) return SessionRefusal::kFuturePosition;
+  return std::nullopt;
 }
 
 std::string EncodeQuestion(const Question& question) {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -12,6 +13,7 @@
 #include "raft/base/error.h"
 #include "raft/example/kv/sessions.h"
 #include "raft/example/kv_server/store/members.h"
+#include "raft/example/kv_server/store/session_horizon.h"
 #include "raft/types.h"
 
 namespace kv {
@@ -31,6 +33,12 @@ struct Announcement {
 std::string EncodeAnnouncement(const Announcement& announcement);
 raft::Result<Announcement> DecodeAnnouncement(std::string_view bytes);
 
+// The entry that replicates the SessionHorizon, if every member is then among
+// `upgraded`. It is an announcement of no member, which older releases skip.
+std::string EncodeUpgrade(const std::set<raft::NodeId>& upgraded);
+// The reverse; nothing for any other announcement.
+std::optional<std::set<raft::NodeId>> UpgradeIn(const Announcement& said);
+
 // What became of a command. The value before it is there only if that was in
 // the way.
 std::string EncodeOutcome(const Outcome& outcome);
@@ -39,9 +47,14 @@ Outcome DecodeOutcome(std::string_view bytes);
 // returns `digest` as the value, and HoldsDigest tells the two forms apart.
 std::string EncodeRefusalWithDigest(std::string_view digest);
 bool HoldsDigest(std::string_view outcome);
+// The outcome of a write that its session did not allow.
+std::string EncodeSessionRefusal(SessionRefusal refusal);
+std::optional<SessionRefusal> SessionRefusalIn(std::string_view outcome);
 
 struct Question {
-  enum class Kind : uint8_t { kValue, kPairs, kStoredKey, kMembers };
+  // kSession has an encoded Command as its text. The answer is the outcome that
+  // the sessions decide, or empty if the command would be executed.
+  enum class Kind : uint8_t { kValue, kPairs, kStoredKey, kMembers, kSession };
   Kind kind = Kind::kValue;
   std::string text = {};  // The key, or how those begin that are wanted.
   uint64_t limit = 0;     // kPairs: how many at most,

@@ -59,8 +59,6 @@ void ForEachMatch(const Store& store, const std::string& prefix,
                   std::string_view first, const Each& each) {
   const std::string name = DecodeSpelling(prefix);
   std::vector<std::string> ranges = StoredPrefixes(store, name);
-  // It may end inside an escape, which release 0.3.0 matches as it is.
-  ranges.push_back(prefix);
   std::ranges::sort(ranges);
   const std::string* enclosing = nullptr;
   bool goes_on = true;
@@ -70,27 +68,12 @@ void ForEachMatch(const Store& store, const std::string& prefix,
     store.ForEachWith(
         range,
         [&](const std::string& key, const raft::Payload& value) {
-          if (key.starts_with(prefix) ||
-              DecodeSpelling(key).starts_with(name)) {
-            goes_on = each(key, value);
-          }
+          if (DecodeSpelling(key).starts_with(name)) goes_on = each(key, value);
           return goes_on;
         },
         first);
     if (!goes_on) return;
   }
-}
-
-std::string WithPlusSignsRead(const Store& store, const std::string& prefix) {
-  if (!prefix.contains('+')) return prefix;
-  bool matches = false;
-  ForEachMatch(store, prefix, "", [&](const auto&, const auto&) {
-    matches = true;
-    return false;
-  });
-  std::string read = prefix;
-  if (!matches) std::ranges::replace(read, '+', ' ');
-  return read;
 }
 
 bool Exceeds(size_t bytes, const Question& question) {
@@ -101,7 +84,7 @@ std::string ListPairs(const Store& store, const Question& question) {
   Pairs found;
   size_t count = 0;
   size_t listed_bytes = 0;
-  ForEachMatch(store, WithPlusSignsRead(store, question.text), question.after,
+  ForEachMatch(store, question.text, question.after,
                [&](const std::string& key, const raft::Payload& value) {
                  if (!question.after.empty() && key <= question.after) {
                    return true;

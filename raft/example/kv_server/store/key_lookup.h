@@ -16,9 +16,7 @@ std::string ResolveKey(const Store& store, std::string_view spelling);
 // Returns the response to a question of the kind kValue, kStoredKey or kPairs.
 //
 // A list has the keys whose decoded names start with the decoded prefix, in the
-// order of their stored bytes. Form encoders write a space as a plus sign,
-// while the kv of release 0.3.0 means a plus sign. It is a space unless a key
-// matches the plus sign.
+// order of their stored bytes.
 std::string QueryKeys(const Store& store, const Question& question);
 
 }  // namespace kv

@@ -1,5 +1,5 @@
-// Spellings of keys. A key is stored as a request target spells it, and
-// release 0.3.0 stored any spelling, so one name can have several stored keys.
+// Spellings of keys. raftexample and earlier releases store a key as a request
+// target spells it, so one name can have several stored keys.
 #pragma once
 
 #include <cstddef>

@@ -1,7 +1,7 @@
 // KeyWrite: the log entry of a write that a Command cannot express.
 //
-// A Command names its key exactly, as in release 0.3.0, so old logs replay to
-// the same state. Members of 0.3.0 and raftexample cannot apply a KeyWrite.
+// A Command names its key exactly, so old logs replay to the same state.
+// raftexample cannot apply a KeyWrite.
 #pragma once
 
 #include <string>

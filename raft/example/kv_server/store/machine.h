@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -14,6 +15,7 @@
 #include "raft/example/kv/store.h"
 #include "raft/example/kv_server/store/conditions.h"
 #include "raft/example/kv_server/store/members.h"
+#include "raft/example/kv_server/store/session_horizon.h"
 #include "raft/example/kv_server/store/snapshot_input.h"
 #include "raft/example/kv_server/store/state_summary.h"
 #include "raft/types.h"
@@ -83,7 +85,10 @@ class Machine : public raft::StateMachine {
 
  private:
   raft::Result<void> Load(const raft::Snapshot& snapshot, SnapshotInput& data);
-  std::string Execute(raft::Index index, const Command& command);
+  raft::Result<std::string> Execute(raft::Index index, const Command& command);
+  std::string SessionOutcome(const Command& command) const;
+  void Upgrade(raft::Index index, const std::set<raft::NodeId>& upgraded);
+  void SetHorizon(const SessionHorizon& horizon);
   std::string EncodeResult(const Outcome& outcome);
   void Add(raft::NodeId id, std::string_view address);
   void Remove(raft::NodeId id);
@@ -91,6 +96,7 @@ class Machine : public raft::StateMachine {
   const MachineOptions options_;
   Roster& roster_;
   Store store_;
+  SessionHorizon horizon_;
   Members members_;
   StateSummary summary_{options_.compatible, options_.changes_kept};
   // The last long value that was in the way of a write.

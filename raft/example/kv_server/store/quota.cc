@@ -31,9 +31,26 @@ uint64_t PairBytes(std::string_view key, std::string_view value,
                                           : key.size() + value.size());
 }
 
-uint64_t EffectiveQuota(uint64_t quota_bytes, const raft::LogLoad& load) {
-  return load.large_snapshots ? quota_bytes
-                              : std::min(quota_bytes, kQuotaBytesMax);
+// A snapshot and a backup in progress can each keep an overwritten version of
+// every value. raftexample's snapshots are also encoded and sent as a whole.
+Quota QuotaForMemory(uint64_t memory_bytes, bool compatible) {
+  // The 256 MiB of docs/size-limits.md, and the stacks of the threads.
+  constexpr uint64_t kReservedBytes = 384 << 20;
+  // A slot in the map, and the headers of two allocations.
+  constexpr uint64_t kKeyMemoryBytes = 96;
+  // A process below the reserve still serves a small store.
+  constexpr uint64_t kSmallestShare = 16;
+  const uint64_t copies = compatible ? 5 : 3;
+  const uint64_t usable = memory_bytes - std::min(memory_bytes, kReservedBytes);
+  return {.bytes = std::max(usable / copies, memory_bytes / kSmallestShare),
+          .bytes_per_key = kKeyMemoryBytes};
+}
+
+uint64_t EffectiveQuota(const Quota& quota, uint64_t keys,
+                        const raft::LogLoad& load) {
+  const uint64_t bytes =
+      quota.bytes - std::min(quota.bytes - 1, keys * quota.bytes_per_key);
+  return load.large_snapshots ? bytes : std::min(bytes, kQuotaBytesMax);
 }
 
 bool IsDelete(Command::Kind kind) {
@@ -51,8 +68,7 @@ raft::Result<void> AdmitCommand(std::string_view command,
                                 const raft::LogLoad& load, uint64_t pair_bytes,
                                 bool compatible) {
   if (command.empty() || command.front() == kAnnouncementByte ||
-      command.front() == kKeyDeleteByte ||
-      IsDelete(static_cast<Command::Kind>(command.front()))) {
+      command.front() == kKeyDeleteByte || IsDelete(KindIn(command))) {
     return {};
   }
   if (load.low_on_space) {

@@ -22,11 +22,21 @@ inline constexpr uint64_t kPairBytesMax =
 // The largest quota in that case. A member that receives a write checks the
 // quota against its own state, which may lag behind the leader's.
 inline constexpr uint64_t kQuotaBytesMax = kPairBytesMax - (64 << 20);
-// The default and the largest --quota-bytes.
+// The largest --quota-bytes.
 inline constexpr uint64_t kNoQuota = uint64_t{1} << 60;
 
-// Returns the quota that is in force with --quota-bytes `quota_bytes`.
-uint64_t EffectiveQuota(uint64_t quota_bytes, const raft::LogLoad& load);
+struct Quota {
+  uint64_t bytes = kNoQuota;  // For the sum of PairBytes.
+  // What each stored key takes off `bytes`, for its memory beyond PairBytes.
+  uint64_t bytes_per_key = 0;
+};
+
+// Returns the default quota of a process that may use `memory_bytes`.
+Quota QuotaForMemory(uint64_t memory_bytes, bool compatible);
+
+// Returns the quota that is in force for a store with `keys`. At least 1.
+uint64_t EffectiveQuota(const Quota& quota, uint64_t keys,
+                        const raft::LogLoad& load);
 
 // Returns an upper bound of the bytes that a pair takes in a snapshot.
 // `compatible`: in raftexample's JSON.

@@ -2,6 +2,7 @@
 // waiting for the apply thread.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -26,7 +27,7 @@ struct PairTotals {
   friend bool operator==(const PairTotals&, const PairTotals&) = default;
 };
 
-// Thread-safe. The apply thread calls the first three functions.
+// Thread-safe. The apply thread calls the first four functions.
 class StateSummary {
  public:
   // At returns the totals after each of the last so many changes, by default.
@@ -44,12 +45,15 @@ class StateSummary {
   // The state is `store`, from a snapshot at `index`.
   void Restored(raft::Index index, const Store& store);
   void SetMembers(const Members& members);
+  void SetChecksSessions(bool checks) { checks_sessions_ = checks; }
 
   PairTotals Newest() const;
   // The totals after entry `index`, or nothing if they are no longer kept.
   // REQUIRES: that entry is applied.
   std::optional<PairTotals> At(raft::Index index) const;
   Members members() const;
+  // True once the SessionHorizon is replicated.
+  bool checks_sessions() const { return checks_sessions_; }
 
  private:
   struct Version {
@@ -61,6 +65,7 @@ class StateSummary {
            const raft::Payload& value) const;
 
   const bool compatible_;
+  std::atomic<bool> checks_sessions_ = false;
   const size_t changes_kept_;                   // At least 1.
   mutable std::mutex mutex_;                    // Guards everything below.
   std::deque<Version> versions_ = {Version()};  // Never empty; oldest first.

@@ -150,7 +150,7 @@ class PeersTest(TlsCase):
             with TlsCluster(self, 2, flags) as cluster:
                 self.assertEqual(cluster.retry("PUT", "/a", "1")[0], 204)
                 follower = 3 - cluster.leader()
-                self.assertEqual(cluster.retry("DELETE", "/9", members=[follower])[0], 404)
+                self.assertEqual(cluster.retry("PUT", "/a", "2", members=[follower])[0], 204)
                 self.assertIsNone(self.as_peer(cluster, "member", "GET", "/raft/probing"))
                 self.assertEqual(self.as_peer(cluster, "peer", "GET", "/raft/probing"), 200)
             for member in (1, 2):
@@ -191,13 +191,12 @@ class AdministratorsTest(TlsCase):
         self.issue("root", "ca", CLIENT_ONLY)
         self.issue("bot", "ca", CLIENT_ONLY, "subjectAltName=URI:spiffe://test/ops")
         names = ("--admin-names", "root,spiffe://test/ops")
-        cluster = self.start(2, *self.flags("member"), *names)
+        members = ("--peer-tls-ca", self.pem("member"))
+        cluster = self.start(2, *self.flags("member"), *members, *names)
         url = cluster.add_ports(9).replace("http:", "https:")
         for cluster.shown in ("app", "member"):
             for member in (1, 2):
                 for request in (
-                    ("POST", "/9", url),
-                    ("DELETE", "/2"),
                     ("PUT", "/-/members/9?learner", url),
                     ("DELETE", "/-/members/2"),
                     ("POST", "/-/members/2/promote"),
@@ -212,7 +211,41 @@ class AdministratorsTest(TlsCase):
         self.assertEqual(cluster.retry(*add, members=[cluster.leader()])[0], 204)
         cluster.shown = "bot"
         follower = 3 - cluster.leader()
-        self.assertEqual(cluster.retry("DELETE", "/9", members=[follower])[0], 204)
+        self.assertEqual(cluster.follow("DELETE", "/-/members/9", members=[follower])[0], 204)
+
+    def test_no_start_while_a_client_could_act_as_a_peer(self):
+        self.issue("peers", None, *AUTHORITY)
+        self.issue("clients", "ca", *AUTHORITY)
+        own = ("--cluster", f"https://127.0.0.1:{free_ports(1)[0]}", "--port", "0")
+        own += ("--admin-names", "root")
+        self.assertIn("needs --peer-tls-ca", self.refusal_at_start(*own, *self.flags("member")))
+        for clients, peers in (("ca", "ca"), ("ca", "trusted"), ("clients", "ca")):
+            flags = (*self.flags("member", clients), "--peer-tls-ca", self.pem(peers))
+            self.assertIn("could act as a peer", self.refusal_at_start(*own, *flags))
+
+    def test_a_cluster_with_one_ca_rolls_to_its_members_certificates(self):
+        self.issue("second", "ca", HERE)
+        self.issue("plain", "ca", HERE)
+        members = self.folder / "members.pem"
+        members.write_bytes(
+            b"".join((self.folder / f"{name}.pem").read_bytes() for name in ("member", "second"))
+        )
+        cluster = TlsCluster(self, 2, ())
+        self.addCleanup(cluster.__exit__)
+        flags = {1: self.flags("member"), 2: self.flags("second")}
+        for member in flags:
+            cluster.start(member, *flags[member])
+        for member in flags:
+            self.assertEqual(cluster.retry("PUT", "/a", "1")[0], 204)
+            cluster.kill(member)
+            cluster.start(
+                member, *flags[member], "--peer-tls-ca", members, "--admin-names", "root"
+            )
+        self.assertEqual(cluster.retry("PUT", "/a", "2")[0], 204)
+        self.assertIsNone(self.as_peer(cluster, "plain", "GET", "/raft/probing"))
+        shutil.copy(self.pem("ca"), members)
+        await_that("it is refused", lambda: "could act as a peer" in cluster.log(1).read_text())
+        self.assertIsNone(self.as_peer(cluster, "plain", "GET", "/raft/probing"))
 
 
 class ConnectionsTest(TlsCase):
@@ -282,23 +315,54 @@ class WebPagesTest(ServerCase):
     def test_pages_of_other_origins_change_nothing(self):
         cluster = self.cluster(1, "--allow-origin", "https://proxy.test")
         port = cluster.ports[1]
-        rebound = {"Host": f"other.test:{port}", "Origin": f"http://other.test:{port}"}
+        foreign = {"Origin": f"http://other.test:{port}"}
         for request in (
-            ("POST", "/2", cluster.add_ports(2)),
+            ("PUT", "/-/members/2", cluster.add_ports(2)),
             ("POST", "/-/members/1/lead", None),
             ("PUT", "/ready", "page"),
             ("DELETE", "/-/kv/ready", None),
         ):
-            self.assertEqual(cluster.ask(1, *request, rebound)[0], 403)
-        self.assertEqual(cluster.ask(1, "GET", "/ready", None, rebound)[::2], (200, b""))
+            self.assertEqual(cluster.ask(1, *request, foreign)[0], 403)
+        self.assertEqual(cluster.ask(1, "GET", "/ready", None, foreign)[::2], (200, b""))
         self.assertEqual(len(cluster.status(1)["members"]), 1)
         for origin in (f"http://localhost:{port}", "https://proxy.test"):
             self.assertEqual(cluster.ask(1, "PUT", "/a", "", {"Origin": origin})[0], 204)
 
-    def test_an_allow_list_for_host_guards_reads_on_both_ports(self):
+    def test_a_foreign_host_reads_nothing_by_default(self):
+        cluster = self.cluster(1)
+        cluster.ports[9] = int(cluster.peers[1].rsplit(":", 1)[1])
+
+        def ask(port, target, host):
+            return cluster.ask(port, "GET", target, None, {"Host": host})
+
+        for port, target in (
+            *((1, path) for path in ("/ready", "/-/kv/?prefix=", "/-/backup", "/-/status")),
+            (9, "/raft/probing"),
+        ):
+            status, _, body = ask(port, target, "other.test")
+            self.assertEqual(status, 421, target)
+            self.assertIn(b"--allow-host", body)
+            for host in ("localhost:1", "192.0.2.7", "[2001:db8::1]:1", socket.gethostname()):
+                self.assertEqual(ask(port, target, host)[0], 200, host)
+        for target in ("/-/livez", "/-/readyz", "/-/metrics"):
+            self.assertEqual(ask(1, target, "other.test")[0], 200)
+        with socket.create_connection(("127.0.0.1", cluster.ports[1]), 60) as stream:
+            self.assertEqual(exchange(stream, b"GET /ready HTTP/1.1\r\n\r\n")[0], 200)
+
+    def test_the_names_of_the_flags_and_the_members_are_allowed(self):
+        cluster = self.cluster(1, "--advertise", "http://front.test:1")
+        self.assertEqual(cluster.ask(1, "GET", "/ready", None, {"Host": "front.test"})[0], 200)
+        # The resolver takes this name for 127.0.0.1 without a query.
+        read = ("GET", "/ready", None, {"Host": "127.1"})
+        self.assertEqual(cluster.ask(1, *read)[0], 421)
+        url = f"http://127.1:{free_ports(1)[0]}"
+        self.assertEqual(cluster.retry("PUT", "/-/members/2?learner", url)[0], 204)
+        self.assertEqual(cluster.ask(1, *read)[0], 200)
+
+    def test_allow_host_adds_names_on_both_ports(self):
         cluster = self.cluster(2, "--allow-host", "kv.test,[::1]")
         cluster.ports[9] = int(cluster.peers[1].rsplit(":", 1)[1])
-        for port, target in ((1, "/-/livez"), (9, "/raft/probing")):
+        for port, target in ((1, "/-/status"), (9, "/raft/probing")):
             for host, status in (("kv.test:80", 200), ("[::1]", 200), ("other.test", 421)):
                 got = cluster.ask(port, "GET", target, None, {"Host": host})
                 self.assertEqual(got[0], status)

@@ -28,35 +28,38 @@ unsigned StatusOf(const CallOrRefusal& call) {
 }
 
 TEST(Call, RaftexamplesKeysAreTheWholeTarget) {
-  const auto put = Read("PUT", "/my-key?a=b", {}, "hello");
+  const auto put = Read("PUT", "/my-key?a=b", {}, "hello", true);
   ASSERT_TRUE(put);
   EXPECT_EQ(put->kind, Kind::kWrite);
   EXPECT_EQ(put->command, (Command{.key = "/my-key?a=b", .value = "hello"}));
-  const auto get = Read("GET", "/my-key?a=b");
+  const auto get = Read("GET", "/my-key?a=b", {}, "", true);
   ASSERT_TRUE(get);
   EXPECT_EQ(get->kind, Kind::kGet);
   EXPECT_EQ(get->command.key, "/my-key?a=b");
 }
 
 TEST(Call, RaftexamplesNumbersAreMembers) {
-  const auto add = Read("POST", "/4", {}, "http://127.0.0.1:42379");
+  const auto add = Read("POST", "/4", {}, "http://127.0.0.1:42379", true);
   ASSERT_TRUE(add);
   EXPECT_EQ(add->kind, Kind::kAdd);
   EXPECT_EQ(add->member, 4u);
   EXPECT_EQ(add->address, "http://127.0.0.1:42379");
-  EXPECT_TRUE(add->old);
-  EXPECT_EQ(Read("DELETE", "/0x4")->member, 4u);
-  EXPECT_EQ(StatusOf(Read("DELETE", "/key")), 400u);
-  EXPECT_EQ(StatusOf(Read("POST", "/0", {}, "http://a:1")), 400u);
-  EXPECT_EQ(StatusOf(Read("POST", "/4", {}, "a:1")), 400u);
+  EXPECT_EQ(Read("DELETE", "/0x4", {}, "", true)->member, 4u);
+  EXPECT_EQ(StatusOf(Read("DELETE", "/key", {}, "", true)), 400u);
+  EXPECT_EQ(StatusOf(Read("POST", "/0", {}, "http://a:1", true)), 400u);
+  EXPECT_EQ(StatusOf(Read("POST", "/4", {}, "a:1", true)), 400u);
+}
+
+TEST(Call, WithoutRaftexampleNumbersAreNoMembers) {
+  EXPECT_EQ(StatusOf(Read("POST", "/4", {}, "http://a:1")), 405u);
+  EXPECT_EQ(StatusOf(Read("DELETE", "/4")), 405u);
 }
 
 TEST(Call, OtherMethodsHearWhichThereAre) {
   const auto refused = Read("PATCH", "/key");
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().status, 405u);
-  EXPECT_EQ(refused.error().headers.Get("Allow"),
-            "PUT, GET, POST, DELETE, HEAD");
+  EXPECT_EQ(refused.error().headers.Get("Allow"), "PUT, GET, HEAD");
   EXPECT_EQ(StatusOf(Read("POST", "/-/status")), 405u);
   EXPECT_EQ(StatusOf(Read("POST", "/-/kv/key")), 405u);
 }
@@ -71,7 +74,7 @@ TEST(Call, BelowTheDashKeysHaveLevelsConditionsAndSessions) {
                             "new");
   ASSERT_TRUE(replace);
   EXPECT_EQ(replace->command, (Command{Command::Kind::kReplace, 7, 16, "/a",
-                                       "new", "an old \"one"}));
+                                       "new", "an old \"one", kNoPosition}));
   EXPECT_EQ(Read("PUT", "/-/kv/a", {{"If-None-Match", "*"}})->command.kind,
             Command::Kind::kCreate);
   EXPECT_EQ(Read("DELETE", "/-/kv/a", {{"If-Match", "\"\""}})->command.kind,
@@ -84,7 +87,10 @@ TEST(Call, WhatCannotBeMeantIsRefused) {
         Headers{{"If-Match", ""}}, Headers{{"If-None-Match", ""}},
         Headers{{"If-Match", "\"%2\""}}, Headers{{"If-Match", "\"a\", b"}},
         Headers{{"If-None-Match", "old"}}, Headers{{"Client-Id", "1"}},
-        Headers{{"Client-Sequence", "1"}},
+        Headers{{"Client-Sequence", "1"}}, Headers{{"Client-Since", "1"}},
+        Headers{{"Client-Id", "1"},
+                {"Client-Sequence", "1"},
+                {"Client-Since", ""}},
         Headers{{"Client-Id", "1"}, {"Client-Sequence", "0"}},
         Headers{{"Client-Id", "one"}, {"Client-Sequence", "1"}}}) {
     EXPECT_EQ(StatusOf(Read("PUT", "/-/kv/a", headers)), 400u);
@@ -100,11 +106,12 @@ TEST(Call, WhatCannotBeMeantIsRefused) {
   EXPECT_EQ(StatusOf(Read("OPTIONS", "*")), 400u);
 }
 
-TEST(Call, OnlyOtherSpellingsBelowTheDashAreResolved) {
+TEST(Call, OnlyOtherSpellingsAreResolved) {
   EXPECT_FALSE(Read("PUT", "/-/kv/caf%C3%A9/a+b")->resolves);
   EXPECT_TRUE(Read("PUT", "/-/kv/caf%c3%a9")->resolves);
   EXPECT_TRUE(Read("HEAD", "/-/kv/a%2Fb")->resolves);
-  EXPECT_FALSE(Read("PUT", "/caf%c3%a9")->resolves);
+  EXPECT_TRUE(Read("PUT", "/caf%c3%a9")->resolves);
+  EXPECT_FALSE(Read("PUT", "/caf%c3%a9", {}, "", true)->resolves);
   const auto exact = Read("DELETE", "/-/kv/?key=/a%252f%3Fb");
   EXPECT_FALSE(exact->resolves);
   EXPECT_EQ(exact->command.key, "/a%2f?b");
@@ -116,7 +123,8 @@ TEST(Call, TheKeyLimitAppliesToTheSpellingThatIsStored) {
   EXPECT_EQ(Read("PUT", "/-/kv/" + escaped)->command.key,
             "/" + std::string(4095, 'k'));
   EXPECT_EQ(StatusOf(Read("PUT", "/-/kv/k" + escaped)), 414u);
-  const auto raw = Read("PUT", "/-/kv/" + std::string(4095, '\xff'));
+  EXPECT_EQ(StatusOf(Read("PUT", "/" + std::string(4095, '\xff'))), 414u);
+  const auto raw = Read("DELETE", "/-/kv/" + std::string(4095, '\xff'));
   EXPECT_FALSE(raw->resolves);
   EXPECT_EQ(raw->command.key.size(), 4096u);
 }
@@ -128,6 +136,8 @@ TEST(Call, ListsHaveAPrefixAndALimit) {
   EXPECT_EQ(list->command.key, "/a/");
   EXPECT_EQ(list->limit, 5u);
   EXPECT_EQ(Read("GET", "/-/kv/?prefix=")->command.key, "/");
+  EXPECT_EQ(Read("GET", "/-/kv/?prefix=+%2B")->command.key, "/%20+");
+  EXPECT_EQ(Read("GET", "/-/kv/?after=/+%2B")->after, "/ +");
   EXPECT_EQ(Read("GET", "/-/kv/")->kind, Kind::kGet);  // The key "/".
 }
 

@@ -12,7 +12,6 @@ import socket
 import time
 import urllib.parse
 
-from processes import Cluster
 from server_case import ServerCase, exchange, main
 
 
@@ -64,6 +63,15 @@ class FormsTest(OneServer):
                     self.assertEqual(exchange(self.connect(), head + body)[0], status)
                     self.assertEqual(self.ask("GET", "/k")[2], b"old")
 
+    def test_chunk_framing_does_not_depend_on_the_version_of_boost(self):
+        head = b"PUT /k HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n"
+        body = b'1;name="\n"\r\nv\r\n0\r\n\r\n'
+        self.assertEqual(exchange(self.connect(), head + body)[0], 400)
+        stream = self.connect()
+        body = b"1\r\nv\r\n0\r\nConnection: close\r\n\r\n"
+        self.assertEqual(exchange(stream, head + body)[0], 204)
+        self.assertEqual(exchange(stream, b"GET /k HTTP/1.1\r\n\r\n")[2], b"v")
+
     def test_head_has_the_fields_of_get_and_no_body(self):
         self.ask("PUT", "/k", "value")
         stream = self.connect()
@@ -88,7 +96,7 @@ class FormsTest(OneServer):
 
     def test_absolute_targets_leading_lines_and_dates(self):
         stream = self.connect()
-        put = b"PUT HTTP://a:1/k?q HTTP/1.1\r\nHost: b\r\nContent-Length: 1\r\n\r\nv\r\n"
+        put = b"PUT HTTP://localhost:1/k?q HTTP/1.1\r\nHost: b\r\nContent-Length: 1\r\n\r\nv\r\n"
         self.assertEqual(exchange(stream, put)[0], 204)
         _, fields, body = exchange(stream, b"GET /k?q HTTP/1.1\r\n\r\n")
         self.assertEqual(body, b"v")
@@ -193,9 +201,29 @@ class KeysTest(OneServer):
         self.server.kill(1)
         self.server.start(1)
         self.assertEqual(self.kv("list", "caf").stdout.decode(), f"{name}\t3\n")
-        self.assertEqual(self.status("GET", "/" + spellings[1].decode()), 404)
+        self.assertEqual(self.ask("GET", "/" + spellings[1].decode())[2], b"3")
         self.assertEqual(self.status("DELETE", "/-/kv/" + spellings[1].decode()), 204)
         self.assertEqual(self.kv("get", name).returncode, 1)
+
+    def test_both_routes_name_one_key_and_a_delete_removes_it(self):
+        for name in ("user%3A7", "caf%c3%a9", "a%2Fb", "%6b"):
+            self.assertEqual(self.status("PUT", f"/-/kv/{name}", "old"), 204)
+            self.assertEqual(self.status("PUT", f"/{name}", "new"), 204)
+            self.assertEqual(self.kv("get", urllib.parse.unquote(name)).stdout, b"new")
+            self.assertEqual(self.status("DELETE", f"/-/kv/{name}"), 204)
+            for route in ("/", "/-/kv/"):
+                self.assertEqual(self.status("GET", route + name), 404)
+        self.ask("PUT", "/k?a=b", "v")
+        self.assertEqual(self.listed("prefix="), ["/k%3Fa=b", "/ready"])
+
+    def test_a_plus_in_a_query_is_a_space_whatever_is_stored(self):
+        self.kv("put", "a b", "space")
+        self.kv("put", "a+b", "plus")
+        self.assertEqual(self.listed("prefix=a+"), ["/a%20b"])
+        self.assertEqual(self.listed("prefix=a%2B"), ["/a+b"])
+        self.assertEqual(self.status("GET", "/-/kv/?key=/a+b"), 404)
+        self.assertEqual(self.ask("GET", "/-/kv/?key=/a%2Bb")[2], b"plus")
+        self.assertEqual(self.status("GET", "/-/kv/?prefix=a%2"), 400)
 
     def test_prefixes_as_form_encoders_and_kv_write_them(self):
         names = ("app/db/host", "r&d/x", "a b", "c+d", "100%", "é")
@@ -216,8 +244,7 @@ class KeysTest(OneServer):
             b"/x\xff": b"raw",
         }
         for key, value in stored.items():
-            put = b"PUT %s HTTP/1.1\r\nContent-Length: %d\r\n\r\n" % (key, len(value))
-            exchange(self.connect(), put + value)
+            self.ask("PUT", "/-/kv/?key=" + urllib.parse.quote(key), value)
 
         def field(pair, name):
             if name in pair:
@@ -246,27 +273,10 @@ class KeysTest(OneServer):
         self.assertEqual((len(document["pairs"]), document["pages"]), (3, 2))
 
 
-class OtherVersionsTest(ServerCase):
+class RaftexampleTest(ServerCase):
     def keys(self, cluster):
         pairs = json.loads(cluster.retry("GET", "/-/kv/?prefix=a")[2])["pairs"]
         return {pair["key"]: pair["value"] for pair in pairs}
-
-    def test_a_member_of_unknown_version_holds_back_new_entries(self):
-        flags = ("--cluster-id", "0x1000", "--tick", "50")
-        cluster = Cluster(self.kv_server, self.folder, 3, flags)
-        self.addCleanup(cluster.__exit__)
-        cluster.start(1)
-        cluster.start(2)
-        for target, value in (("a-b", "1"), ("a%2db", "2"), ("a%2dc", "3")):
-            self.assertEqual(cluster.retry("PUT", f"/-/kv/{target}", value)[0], 204)
-        self.assertEqual(self.keys(cluster), {"/a-b": "2", "/a%2dc": "3"})
-        exists = ("PUT", "/-/kv/a%2db", "4", {"If-Match": "*"})
-        refused = cluster.ask(cluster.leader(), *exists)
-        self.assertEqual(refused[0], 503)
-        self.assertIn(b"waiting for member 3", refused[2])
-        cluster.start(3)
-        self.assertEqual(cluster.retry(*exists)[0], 204)
-        self.assertEqual(self.keys(cluster), {"/a-b": "4", "/a%2dc": "3"})
 
     def test_beside_raftexample_spellings_are_resolved_and_its_paths_stay_raw(self):
         cluster = self.cluster(1, "--compat", "raftexample")

@@ -205,8 +205,7 @@ class IdentityTest(unittest.TestCase):
         cluster.start(2)
         self.put(cluster, "/k", b"v")
         status, _, body = cluster.ask(cluster.leader(), "GET", "/-/identity")
-        self.assertEqual(status, 503)
-        self.assertTrue(body.endswith(b"still waiting for member 3\n"), body)
+        self.assertEqual((status, body), (503, b"no leader has published ids yet\n"))
         cluster.start(3)
         self.ids(cluster, 1, 3)
 

@@ -112,22 +112,12 @@ TEST_F(KeyWrites, ListsMatchTheirDefinition) {
   for (const std::string& prefix : AllSpellings(2)) {
     Keys expected;
     for (const std::string& key : stored) {
-      if (key.starts_with(prefix) ||
-          DecodeSpelling(key).starts_with(DecodeSpelling(prefix))) {
+      if (DecodeSpelling(key).starts_with(DecodeSpelling(prefix))) {
         expected.push_back(key);
       }
     }
     EXPECT_EQ(List(prefix, 7), expected) << prefix;
   }
-}
-
-TEST_F(KeyWrites, APlusInAPrefixIsASpaceUnlessAKeyHasAPlusThere) {
-  PutExactly("/a%20b");
-  EXPECT_EQ(List("/a+"), Keys{"/a%20b"});
-  PutExactly("/a+b");
-  EXPECT_EQ(List("/a+"), Keys{"/a+b"});
-  EXPECT_EQ(List("/a%20"), Keys{"/a%20b"});
-  EXPECT_EQ(List("/a%2B"), Keys{"/a+b"});
 }
 
 TEST(KeyWrite, IsReadBackAndRefusedWhenCut) {
@@ -156,8 +146,7 @@ TEST(TagLists, HaveCommasInsideAndBetweenTags) {
   EXPECT_EQ(ParseTagList(R"("a,b" ,, W/"c", "%22")", false),
             (TagList{.values = {"a,b", "\""}}));
   EXPECT_EQ(ParseTagList(R"(W/"c")", true), TagList{.values = {"c"}});
-  EXPECT_EQ(ParseTagList(R"("{"a":1}")", false),
-            TagList{.values = {R"({"a":1})"}});
+  EXPECT_EQ(ParseTagList(R"("{"a":1}")", false), std::nullopt);
 }
 
 }  // namespace

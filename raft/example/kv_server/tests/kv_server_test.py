@@ -87,11 +87,12 @@ class KvServerTest(unittest.TestCase):
             address = cluster.add_ports(4)
             cluster.start(4, "--join")
             self.assert_status(
-                204, cluster.retry("POST", "/4", address.encode(),
-                                   members=[1, 2, 3]))
+                204, cluster.follow("PUT", "/-/members/4", address.encode(),
+                                    members=[1, 2, 3]))
             self.assert_status(200, cluster.retry("GET", "/0x", members=[4]))
             gone = cluster.leader()
-            self.assert_status(204, cluster.retry("DELETE", f"/{gone}"))
+            self.assert_status(
+                204, cluster.follow("DELETE", f"/-/members/{gone}"))
             await_that("a removed member ends",
                        lambda: not cluster.runs(gone))
             self.assertEqual(cluster.processes[gone].returncode, 0)
@@ -126,8 +127,8 @@ class KvServerTest(unittest.TestCase):
                            cluster.leader())["members"]].count(True) < 3)
             for asked in alive:
                 for lost in alive:
-                    answer = cluster.retry("DELETE", f"/{lost}",
-                                           members=[asked])
+                    answer = cluster.follow("DELETE", f"/-/members/{lost}",
+                                            members=[asked])
                     self.assert_status(409, answer)
             self.assert_status(204, cluster.retry("PUT", "/a", b"2"))
 
@@ -172,7 +173,7 @@ class KvServerTest(unittest.TestCase):
             await_that("a snapshot names nobody else",
                        lambda: cluster.status(1).get("snapshot"))
             address = cluster.add_ports(2)
-            self.assert_status(204, cluster.retry("POST", "/2",
+            self.assert_status(204, cluster.retry("PUT", "/-/members/2",
                                                   address.encode()))
             self.assert_status(504, cluster.ask(1, "PUT", "/a", b"2"))
             for _ in range(3):
@@ -210,7 +211,8 @@ class KvServerTest(unittest.TestCase):
             self.assert_status(204, cluster.retry("PUT", "/a", b"1"))
             away = next(i for i in (1, 2, 3) if i != cluster.leader())
             cluster.kill(away)
-            self.assert_status(204, cluster.retry("DELETE", f"/{away}"))
+            self.assert_status(
+                204, cluster.follow("DELETE", f"/-/members/{away}"))
             cluster.start(away)
             self.assertEqual(cluster.processes[away].wait(60), 0)
             self.assertIn("was removed", cluster.log(away).read_text())

@@ -104,7 +104,7 @@ class TwoMachinesTest(PrivateNetwork):
         await_that("announcements", lambda: [m["clients"] for m in members()] == expected)
         self.kv_on(follower, "add", "3", "http://10.9.0.1:2381", "--learner")
         self.assertEqual(len(members()), 3)
-        self.assertEqual(self.curl_on(follower, "/3", "-X", "DELETE"), ["204"])
+        self.kv_on(follower, "remove", "3")
         self.assertEqual([member["clients"] for member in members()], expected)
         self.assertEqual(
             self.curl_on(follower, "/-/members/3", "-X", "DELETE"),

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Small requests with large effects stay within 256 MiB above the store.
+"""Small requests with large effects stay within 256 MiB above the store, and
+the default quota keeps the store within the memory.
 
 memory_test.py KV_SERVER KV
 """
@@ -12,8 +13,10 @@ import pathlib
 import re
 import resource
 import socket
+import tempfile
 import time
 
+from processes import Cluster
 from server_case import ServerCase, main
 
 MIB = 1 << 20
@@ -24,11 +27,59 @@ CAP_BYTES = 1024 * MIB
 CLIENTS = 150
 
 
-class MemoryTest(ServerCase):
+class LimitedCase(ServerCase):
     def setUp(self):
         super().setUp()
         if re.search(rb"__[at]san_init", pathlib.Path(self.kv_server).read_bytes()):
             self.skipTest("a sanitizer maps terabytes, and keeps freed memory")
+
+
+class DefaultQuotaTest(LimitedCase):
+    def limited(self, option):
+        """Returns a member that `ulimit` restricts to 300 MiB."""
+        script = self.folder / "limited"
+        script.write_text(f'#!/bin/sh\nulimit {option} 307200\nexec "{self.kv_server}" "$@"\n')
+        script.chmod(0o700)
+        cluster = Cluster(script, tempfile.mkdtemp(dir=self.folder), 1, ("--tick", "50"))
+        self.addCleanup(cluster.__exit__)
+        return cluster
+
+    def test_a_member_refuses_writes_before_its_memory_ends_and_restarts(self):
+        for option in ("-d", "-v"):
+            cluster = self.limited(option).__enter__()
+
+            def put(key, cluster=cluster):
+                return cluster.retry("PUT", f"/{key}", bytes(MIB))[0]
+
+            with concurrent.futures.ThreadPoolExecutor(30) as pool:
+                statuses = list(pool.map(put, range(320)))
+            self.assertEqual(set(statuses), {204, 507})
+            self.assertLess(statuses.count(204), 21)
+            cluster.kill(1)
+            cluster.start(1)
+            for key, status in enumerate(statuses):
+                found = cluster.retry("HEAD", f"/{key}")[0]
+                self.assertEqual(found, 200 if status == 204 else 404)
+
+    def test_a_store_above_the_default_serves_reads_and_deletes(self):
+        cluster = self.limited("-d")
+        cluster.start(1, "--quota-bytes", str(100 * MIB))
+        for key in range(30):
+            self.assertEqual(cluster.retry("PUT", f"/{key}", bytes(MIB))[0], 204)
+        cluster.kill(1)
+        cluster.start(1)
+        self.assertEqual(len(cluster.retry("GET", "/29")[2]), MIB)
+        status, _, body = cluster.retry("PUT", "/new", "v")
+        self.assertEqual((status, b"--quota-bytes" in body), (507, True))
+        for key in range(15):
+            url = f"http://127.0.0.1:{cluster.ports[1]}"
+            self.assertEqual(self.kv("--servers", url, "delete", str(key)).returncode, 0)
+        self.assertEqual(cluster.retry("PUT", "/new", "v")[0], 204)
+
+
+class MemoryTest(LimitedCase):
+    def setUp(self):
+        super().setUp()
         self.members = self.capped(lambda: self.cluster(1, "--timeout", "60000"))
         self.assertEqual(self.members.retry("PUT", "/-/kv/big", VALUE)[0], 204)
 

@@ -25,7 +25,7 @@ KV_SERVER = None
 KV = None
 AS_PEER = {"X-Server-Version": "3.4.23", "X-Etcd-Cluster-ID": "1000"}
 # Of a member 9 that knows no ids yet.
-IDENTITY = {"X-Raftproof-Identity": "1 9 1 0 0 0 0 0 0"}
+IDENTITY = {"X-Raftproof-Identity": "2 9 1 0 0 0 0 0 0"}
 
 
 def field(tag, data):
@@ -122,7 +122,7 @@ class MishapsTest(unittest.TestCase):
         silent, other = cluster.ports.keys() - {leader}
         cluster.processes[silent].send_signal(signal.SIGSTOP)
         os.waitpid(cluster.processes[silent].pid, os.WUNTRACED)
-        answer = cluster.retry("DELETE", f"/{other}", members=[leader])
+        answer = cluster.retry("DELETE", f"/-/members/{other}", members=[leader])
         self.assertEqual(answer[0], 409)
 
     def test_who_was_away_follows_a_leader_that_it_has_never_heard_of(self):
@@ -193,8 +193,10 @@ class MishapsTest(unittest.TestCase):
         for slip in "put b 3 get b", "remove abc", "status --tls-ca nowhere":
             self.assertEqual(self.kv(*slip.split()).wait(), 2, slip)
         with socket.create_server(("127.0.0.1", 0)) as silent:
-            self.assertEqual(self.kv("put", "b", "3", "--timeout", "2000",
-                                     port=silent.getsockname()[1]).wait(), 3)
+            # A write is sent only after a read has succeeded.
+            for words, code in ("remove 2", 3), ("put b 3", 1):
+                self.assertEqual(self.kv(*words.split(), "--timeout", "2000",
+                                         port=silent.getsockname()[1]).wait(), code)
         watch = self.kv("watch-leader")
         self.addCleanup(watch.kill)
         self.assertIn(b"member 1 leads", watch.stdout.readline())

@@ -14,6 +14,7 @@ import subprocess
 import sys
 import tempfile
 import threading
+import time
 import unittest
 
 from processes import Cluster, await_that
@@ -197,6 +198,26 @@ class BackupTest(OperationsCase):
             self.assertEqual(list(cluster.directory.glob("kv-1/*")), [])
             self.backup.unlink()
 
+    def test_a_large_store_may_take_longer_than_the_timeout_to_respond(self):
+        intact = self.filled(1).retry("GET", "/-/backup")[2]
+
+        class Handler(http.server.BaseHTTPRequestHandler):
+            def do_GET(self):
+                is_status = self.path == "/-/status"
+                time.sleep(0 if is_status else 1)
+                self.send_response(200)
+                self.end_headers()
+                self.wfile.write(b'{"bytes": 1000000000}' if is_status else intact)
+
+            def log_message(self, *_):
+                pass
+
+        server = self.enterContext(http.server.HTTPServer(("127.0.0.1", 0), Handler))
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.shutdown)
+        url = f"http://127.0.0.1:{server.server_port}"
+        self.run_kv(url, "--timeout", 300, "backup", self.backup)
+
     def test_flags_that_contradict_a_new_cluster_are_refused(self):
         self.backup.touch()
         restore = ("--restore", str(self.backup))
@@ -322,7 +343,7 @@ class MembershipTest(OperationsCase):
         for member in (3, 4):
             self.kv(cluster, "add", member, cluster.add_ports(member), "--learner")
         self.assertIn("has not caught up", self.kv(cluster, "promote", 3, code=1))
-        self.assertEqual(cluster.retry("POST", "/3", cluster.peers[3])[0], 409)
+        self.assertEqual(cluster.follow("PUT", "/-/members/3", cluster.peers[3])[0], 409)
         self.assertTrue(self.members(cluster)[3]["learner"])
         cluster.start(3, "--join")
         self.assert_holds(cluster, PAIRS, [3])
@@ -330,14 +351,20 @@ class MembershipTest(OperationsCase):
         self.kv(cluster, "promote", 4, "--force")
         self.assertFalse(any(m.get("learner") for m in self.members(cluster).values()))
 
-    def test_raftexamples_member_routes_can_be_turned_off(self):
-        cluster = self.filled(1, "--no-raftexample-member-routes")
-        address = cluster.add_ports(2)
-        self.assertEqual(cluster.retry("POST", "/2", address)[0], 403)
-        self.kv(cluster, "add", 2, address, "--learner")
-        self.assertEqual(cluster.retry("DELETE", "/2")[0], 403)
+    def test_a_number_in_place_of_a_key_changes_no_member(self):
+        cluster = self.filled(1)
+        self.kv(cluster, "add", 2, cluster.add_ports(2), "--learner")
+        self.put(cluster, "/2", b"kept")
+        for request, route in (
+            (("POST", "/3", cluster.add_ports(3)), b"PUT /-/members/ID"),
+            (("DELETE", "/2"), b"DELETE /-/kv/KEY"),
+            (("DELETE", "/0x2"), b"DELETE /-/members/ID"),
+        ):
+            status, _, body = cluster.retry(*request)
+            self.assertEqual(status, 405)
+            self.assertIn(route, body)
         self.assertEqual(list(self.members(cluster)), [1, 2])
-        self.assertEqual(cluster.retry("GET", "/key0")[2], PAIRS["/key0"])
+        self.assertEqual(cluster.retry("GET", "/2")[2], b"kept")
 
 
 class MonitoringTest(OperationsCase):
@@ -400,7 +427,8 @@ class MonitoringTest(OperationsCase):
         self.assertGreater(metrics["raftproof_snapshot_bytes"], size / 2)
 
     def test_the_size_guard_stays_with_raftexample(self):
-        cluster = self.make(1, "--compat", "raftexample").__enter__()
+        flags = ("--compat", "raftexample", "--quota-bytes", str(5 << 30))
+        cluster = self.make(1, *flags).__enter__()
         quota = self.metrics(cluster, 1)["etcd_server_quota_backend_bytes"]
         self.assertEqual(quota, 2_012_217_343)
 

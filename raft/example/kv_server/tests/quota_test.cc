@@ -41,11 +41,24 @@ TEST(Quota, TheLeaderAdmitsAPutUpToTheLimitAndNoFurther) {
   EXPECT_FALSE(AdmitCommand(put, {.low_on_space = true}, 0, false));
 }
 
+TEST(Quota, TheDefaultLeavesRoomForTwoMoreCopiesAndCountsKeys) {
+  constexpr uint64_t kMemory = uint64_t{8} << 30;
+  const raft::LogLoad load = {.large_snapshots = true};
+  const Quota quota = QuotaForMemory(kMemory, false);
+  EXPECT_GT(quota.bytes, kMemory / 4);
+  EXPECT_LE((3 * quota.bytes) + (256 << 20), kMemory);
+  EXPECT_LT(EffectiveQuota(quota, 1'000'000, load), quota.bytes - 64'000'000);
+  EXPECT_EQ(EffectiveQuota(quota, kMemory, load), 1U);
+  EXPECT_EQ(EffectiveQuota({.bytes = 1000}, 1'000'000, load), 1000U);
+}
+
 TEST(Quota, DeletesAndAnnouncementsAreAlwaysAdmitted) {
   const raft::LogLoad full = {.low_on_space = true};
   for (const std::string& command :
        {Encode({.kind = Command::Kind::kDelete, .key = "k"}),
         Encode({.kind = Command::Kind::kDeleteEqual, .key = "k"}),
+        Encode({.kind = Command::Kind::kDelete, .key = "k", .since = 300}),
+        EncodeUpgrade({1}),
         EncodeAnnouncement({1, "http://a:1", 7})}) {
     EXPECT_TRUE(AdmitCommand(command, full, 2 * kPairBytesMax, false));
   }

@@ -34,6 +34,7 @@ class SizeLimitsTest(unittest.TestCase):
             "If-Match": f'"{old}"',
             "Client-Id": str(2**64 - 1),
             "Client-Sequence": str(2**64 - 1),
+            "Client-Since": "1",
         }
         self.assertEqual(cluster.retry("PUT", key, value, headers, [follower])[0], 204)
         for member in cluster.ports:
@@ -77,7 +78,7 @@ class SizeLimitsTest(unittest.TestCase):
             check=False,
         )
         self.assertEqual(refused.returncode, 1)
-        self.assertIn("quota", refused.stderr)
+        self.assertIn("--quota-bytes", refused.stderr)
         self.assertEqual(cluster.retry("DELETE", "/-/kv/1", members=[1])[0], 204)
         self.assertEqual(put("/10", 10_000), 204)
 

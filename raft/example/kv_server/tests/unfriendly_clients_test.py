@@ -26,7 +26,7 @@ IDLE = 10_000
 # Of a connection. A server that is built with a sanitizer needs the most of it.
 KILOBYTES_MAX = 40
 SOON_SECONDS = 5  # In which another client is answered, on a busy machine too.
-HEAD = b"GET /-/kv/a HTTP/1.1\r\nHost: a\r\n"
+HEAD = b"GET /-/kv/a HTTP/1.1\r\nHost: localhost\r\n"
 
 
 class UnfriendlyClientsTest(unittest.TestCase):
