@@ -3,23 +3,18 @@
 ci/upgrade builds both versions of kv_server and then runs this module:
 
     python3 -m harness.compat.upgrade FOLDER NEW_SERVER RELEASE=SERVER...
+
+The releases are given oldest first.
 """
 
 import functools
 import json
 import pathlib
-import re
 import shutil
 import sys
 from collections.abc import Callable, Iterator
 
-from harness.compat import (
-    data_directories,
-    namespace,
-    releases,
-    spellings,
-    start_memory,
-)
+from harness.compat import data_directories, namespace, start_memory
 from harness.compat.cluster import (
     INITIAL_MEMBERS,
     RAFTEXAMPLE,
@@ -31,21 +26,18 @@ from harness.support import children
 from raft.example.kv_server.processes import await_that
 
 FLAGS = ("--snapshot-every", "200", "--timeout", "2000")
-# A whole number that is not a part of a version such as 0.4.0.
-MEMBER_ID = re.compile(r"(?<![\w.])\d+(?!\.?\w)")
+DUPLICATES = {b"/a-b": b"canonical", b"/a%2db": b"escaped"}
 
 
 class Upgrade:
     """The steps of the scenarios. A failed step raises AssertionError."""
 
     def __init__(self, cluster: Cluster, writers: Writers, old: pathlib.Path,
-                 new: pathlib.Path, old_has_ids: bool, old_has_term_bounds: bool) -> None:
+                 new: pathlib.Path, has_ids: bool) -> None:
         self.cluster, self.writers = cluster, writers
         self.old, self.new = old, new
-        self.old_has_ids, self.old_has_term_bounds = old_has_ids, old_has_term_bounds
         self.members = list(INITIAL_MEMBERS)
-        self.first_ids: dict[str, object] = (
-            self.published_identity(1) if self.old_has_ids else {"cluster": "0x1000"})
+        self.first_ids = self.published_identity(1) if has_ids else {}
 
     def on(self, server: pathlib.Path) -> list[int]:
         return [member for member in self.members
@@ -85,11 +77,43 @@ class Upgrade:
         self.cluster.kill(member)
         self.members.remove(member)
 
-    def pass_on_change(self, follower: int, leader: int) -> None:
-        """Only the leader answers the removal of a stranger with 404."""
-        self.cluster.transfer(leader)
-        status = self.cluster.request(follower, "DELETE", b"/99").status
-        require(status == 404, f"member {follower} answered {status}")
+    def send_changes_to_leader(self, upgraded: int, old: int) -> None:
+        """Only the leader answers the removal of a stranger with 404. An old
+        follower passes raftexample's route on, and a new one redirects."""
+        for leader, follower, target, expected in ((upgraded, old, b"/99", 404),
+                                                   (old, upgraded, b"/-/members/99", 307)):
+            self.cluster.transfer(leader)
+            status = self.cluster.request(follower, "DELETE", target).status
+            require(status == expected, f"member {follower} answered {status}")
+
+    def write_in_session(self, member: int, client: int) -> None:
+        """Creates a key, and retries that at every member."""
+        position = self.committed()
+        headers = ("If-None-Match: *", f"Client-Id: {client}", "Client-Sequence: 2",
+                   f"Client-Since: {position}")
+        for at in (member, *self.members):
+            response = self.cluster.request(at, "PUT", b"/client/%d" % client, b"", headers)
+            require(response.status == 204, f"member {at} answered {response.body!r}")
+
+    def expect_session_checks(self, expected: bool) -> None:
+        def as_expected() -> bool:
+            return all(self.cluster.status(member).get("checks_sessions") == expected
+                       for member in self.on(self.new))
+        await_that(f"checks_sessions is {expected}", as_expected)
+
+    def refuse_old_learner(self, member: int) -> None:
+        """It gets nothing that it cannot apply, and catches up once upgraded."""
+        self.cluster.transfer(1)
+        self.cluster.change("PUT", f"/-/members/{member}?learner",
+                            self.cluster.add_ports(member))
+        self.cluster.launch(member, server=self.old)
+        await_that("the leader names the old member", lambda: (
+            f"member {member} runs a release before" in self.cluster.status(1)["complaint"]))
+        self.await_status(1, "snapshot", self.committed())
+        require(self.cluster.status(member).get("applied") == 0,
+                f"member {member} has stopped, or has applied entries")
+        self.restart(member, self.new)
+        self.members.append(member)
 
     def rotate_leader(self) -> None:
         """Each initial member leads until all have a snapshot, then crashes."""
@@ -122,22 +146,6 @@ class Upgrade:
         answer = self.cluster.ask(member, "GET", "/-/identity")
         return (answer[0], answer[2].decode()) if answer else (0, "")
 
-    def expect_mixed_identities(self) -> None:
-        """All have the same ids. If the old release has none, each upgraded
-        member answers 503 and names exactly the old ones."""
-        if self.old_has_ids:
-            self.published_identities()
-            return
-        for member in self.on(self.new):
-            def names_old_members(member: int = member) -> bool:
-                status, text = self.identity(member)
-                require(status in (0, 503),
-                        f"/-/identity at member {member}: {status} {text}")
-                return (sorted(map(int, MEMBER_ID.findall(text))) ==
-                        self.on(self.old))
-            await_that(f"/-/identity at member {member} names "
-                       f"{self.on(self.old)}", names_old_members)
-
     def published_identity(self, member: int) -> dict[str, object]:
         """Waits until the member lists a directory id of every member."""
         def published() -> dict[str, object] | None:
@@ -152,7 +160,7 @@ class Upgrade:
     def published_identities(self) -> list[dict[str, object]]:
         """The members agree, and the cluster has kept its first ids."""
         found = [self.published_identity(member) for member in self.members]
-        first = {"history": found[0]["history"]} | self.first_ids
+        first = self.first_ids
         require({(one["cluster"], one["history"]) for one in found} ==
                 {(first["cluster"], first["history"])}, f"unexpected ids: {found}")
         return found
@@ -163,15 +171,6 @@ class Upgrade:
         hashes = {member: self.cluster.json(member, f"/-/hash?index={index}")["hash"]
                   for member in self.members}
         require(len(set(hashes.values())) == 1, f"the hashes differ: {hashes}")
-
-    def expect_no_downgrade(self, member: int) -> None:
-        refusal = ""
-        try:
-            self.restart(member, self.old)
-        except AssertionError as error:
-            refusal = str(error)
-        require("identity" in refusal, f"the identity file was not refused: {refusal}")
-        self.cluster.launch(member, server=self.new)
 
     def crash_all(self) -> None:
         for member in self.members:
@@ -195,6 +194,8 @@ def native(upgrade: Upgrade) -> Iterator[str]:
     cluster, old, new = upgrade.cluster, upgrade.old, upgrade.new
     require(data_directories.session_write(cluster, 1, b"log") == 204,
             "the session's write failed")
+    for key, value in DUPLICATES.items():
+        data_directories.put(cluster, key, value)
     upgrade.join(4, old, leader=1)
     upgrade.join(5, new, leader=1)
     yield "a new learner joins an old cluster"
@@ -202,20 +203,16 @@ def native(upgrade: Upgrade) -> Iterator[str]:
     for member in (1, 2):
         yield from upgrade.mixed_phase(member, old=3)
         cluster.transfer(member)
-        upgrade.expect_mixed_identities()
-        yield "/-/identity has the ids, or names the members that lack them"
-    if upgrade.old_has_ids:
-        for member in (1, 3):
-            cluster.transfer(member)
-            data_directories.write_conditionally(cluster, b"%d" % member)
-        upgrade.compare_members()
-        yield "both versions agree on conditional writes and hashes"
-    else:
-        spellings.write_beside_old_members(cluster, upgraded=1, old=3)
-        yield "both versions agree on keys in other spellings"
-    upgrade.pass_on_change(follower=1, leader=3)
-    upgrade.pass_on_change(follower=3, leader=1)
-    yield "each version passes membership changes on to the other"
+        upgrade.published_identities()
+        yield "both versions have the same ids"
+    for member in (1, 3):
+        cluster.transfer(member)
+        data_directories.write_conditionally(cluster, b"%d" % member)
+        upgrade.write_in_session(1, client=100 + member)
+    upgrade.compare_members()
+    yield "both versions agree on conditional writes, sessions and hashes"
+    upgrade.send_changes_to_leader(upgraded=1, old=3)
+    yield "each version sends membership changes on to the other"
     upgrade.join(6, new, leader=2)
     upgrade.join(7, old, leader=2)
     upgrade.remove(7)
@@ -223,14 +220,18 @@ def native(upgrade: Upgrade) -> Iterator[str]:
     upgrade.restart(3, new)
     upgrade.rotate_leader()
     upgrade.catch_up_by_snapshot(4, leader=3)
-    upgrade.expect_mixed_identities()
+    upgrade.write_in_session(1, client=104)
+    upgrade.expect_session_checks(False)
     yield "only one old learner is left"
     upgrade.restart(4, new)
     before = upgrade.published_identities()
-    yield "the ids are published after the last upgrade"
-    if not upgrade.old_has_ids:
-        spellings.write_after_upgrade(cluster, 1)
-        yield "keys of 0.3.0 keep their spellings"
+    upgrade.expect_session_checks(True)
+    upgrade.write_in_session(1, client=105)
+    yield "the log checks sessions after the last upgrade"
+    for key, value in DUPLICATES.items():
+        target = b"/-/kv/?key=" + key.replace(b"%", b"%25")
+        require(cluster.request(1, "GET", target).body == value, f"{key!r} has changed")
+    yield "keys that the old release stored in two spellings stay apart"
     upgrade.rotate_leader()
     upgrade.crash_all()
     after = upgrade.published_identities()
@@ -241,9 +242,10 @@ def native(upgrade: Upgrade) -> Iterator[str]:
     upgrade.join(8, new, leader=1)
     upgrade.published_identities()
     yield "a new learner joins the upgraded cluster"
-    if upgrade.old_has_ids and not upgrade.old_has_term_bounds:
-        upgrade.expect_no_downgrade(1)
-        yield "the old release refuses a directory with a term bound"
+    upgrade.refuse_old_learner(9)
+    upgrade.write_in_session(9, client=106)
+    upgrade.compare_members()
+    yield "an old learner is refused until it is upgraded"
 
 
 def raftexample(upgrade: Upgrade) -> Iterator[str]:
@@ -269,11 +271,6 @@ def operations(upgrade: Upgrade) -> Iterator[str]:
         value = cluster.request(member, "GET", b"/-/kv/large").body
         require(len(value) == 5 << 20, f"member {member} lacks the large value")
     yield "a snapshot of several chunks passes between the versions"
-    quota = 0 if upgrade.old_has_ids else 2012217343
-    metrics = cluster.request(1, "GET", b"/-/metrics").body
-    require(b"\netcd_server_quota_backend_bytes %d\n" % quota in metrics,
-            f"the quota is not {quota}")
-    yield "the size limit is that of the old members"
     cluster.transfer(1)
     cluster.kill(3)
     cluster.peers[3] = "http://127.0.0.1:9033"
@@ -287,16 +284,13 @@ def operations(upgrade: Upgrade) -> Iterator[str]:
 
 
 def under_load(scenario: Callable[[Upgrade], Iterator[str]], flags: tuple[str, ...],
-               release: str, old: pathlib.Path, new: pathlib.Path,
-               folder: pathlib.Path) -> Iterator[str]:
+               old: pathlib.Path, new: pathlib.Path, folder: pathlib.Path) -> Iterator[str]:
     """Takes the steps of `scenario`, and checks the cluster after each."""
     with (Cluster(old, folder, (*FLAGS, *flags)) as cluster,
           Writers(cluster) as writers):
         for member in INITIAL_MEMBERS:
             cluster.launch(member)
-        upgrade = Upgrade(cluster, writers, old, new,
-                          releases.has_ids(release) and flags != RAFTEXAMPLE,
-                          releases.has_term_bounds(release))
+        upgrade = Upgrade(cluster, writers, old, new, has_ids=flags != RAFTEXAMPLE)
         upgrade.await_status(1, "snapshot", 0)
         for step in scenario(upgrade):
             upgrade.check()
@@ -326,11 +320,11 @@ def main() -> None:
                (word.split("=", 1) for word in sys.argv[3:])}
     namespace.enter()
     results = [run(f"{release}/{scenario.__name__}",
-                   functools.partial(under_load, scenario, flags, release, old, new), folder)
+                   functools.partial(under_load, scenario, flags, old, new), folder)
                for release, old in servers.items()
                for scenario, flags in ((native, ()), (operations, ()),
                                        (raftexample, RAFTEXAMPLE))]
-    newest = max(servers, key=list(releases.COMMITS).index)
+    newest = list(servers)[-1]
     results.append(run(f"{newest}/memory",
                        functools.partial(start_memory.steps, servers[newest], new), folder))
     passed, failed = (sum(counts) for counts in zip(*results))

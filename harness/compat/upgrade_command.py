@@ -1,7 +1,7 @@
-"""Upgrades running clusters member by member from each release.
+"""Upgrades running clusters member by member from each release since 0.6.0.
 
     ci/upgrade                 builds the releases from the git history, once
-    ci/upgrade --from 0.4.0    starts from only this release
+    ci/upgrade --from 0.7.0    starts from only this release
     ci/upgrade --old DIR       takes the kv_server of a release from a folder
 
 Clients write all the time. While the versions are mixed, members join, take
@@ -24,11 +24,14 @@ import subprocess
 import sys
 import tempfile
 
-from harness.compat.releases import COMMITS
+from harness.compat import releases
 from harness.support import building, children
 from harness.support.paths import CACHE, ROOT
 
 SERVER = "//raft/example/kv_server:kv_server"
+# Earlier releases need a stop of all members.
+COMMITS = {release: commit for release, commit in releases.COMMITS.items()
+           if "0.6.0" in releases.up_to(release)}
 
 
 def build_release(release: str) -> pathlib.Path:
@@ -43,7 +46,7 @@ def build_release(release: str) -> pathlib.Path:
         raise building.Failed(f"the git history lacks commit {commit}: "
                               "run `git fetch --unshallow`, or pass --old DIR")
     print(f"ci/upgrade: building {commit}", flush=True)
-    subprocess.run([ROOT / "ci/setup", "--releases"], check=True)
+    subprocess.run([ROOT / "ci/setup", "--build"], check=True)
     server.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=server.parent) as scratch:
         tree = pathlib.Path(scratch, "tree")
@@ -74,9 +77,7 @@ def release_of(server: pathlib.Path) -> str:
     """Raises building.Failed unless the server is that of a release."""
     done = subprocess.run((server, "--version"), text=True, errors="replace",
                           stdin=subprocess.DEVNULL, capture_output=True, check=False)
-    # Release 0.3.0 refuses the flag.
-    version = ("0.3.0" if done.returncode == 2
-               else done.stdout.strip().removeprefix("kv_server "))
+    version = done.stdout.strip().removeprefix("kv_server ")
     if version not in COMMITS:
         raise building.Failed(f"{server} has version {version!r}; --old needs one "
                               f"of {', '.join(COMMITS)}")
