@@ -52,6 +52,7 @@ class RecordingsTest(unittest.TestCase):
         told = subprocess.run(
             [RAFTPROOF, "view", *sorted(scratch.glob("*.recording")), "--story",
              "--html", page], text=True, stdout=subprocess.PIPE, check=True)
+        self.assertEqual(page.stat().st_mode & 0o077, 0)
         story = told.stdout
         for text in (rf"ode {first}\b[^.]* becomes leader of",
                      "put /a=first", rf"Node {first} is killed\.",

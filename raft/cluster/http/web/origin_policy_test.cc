@@ -53,10 +53,9 @@ TEST(OriginPolicy, AnAllowListRefusesOtherHostsForReadsToo) {
   OriginPolicy policy = Checking();
   policy.allowed_hosts = {"kv.test"};
   policy.more_hosts = [] { return std::vector<std::string>{"member.test"}; };
-  for (const char* host :
-       {"kv.test", "KV.test:1", "kv.test.", "node1:2379", "proxy.test", "",
-        "[::1]:2379", "[fe80::2%25eth0]", "10.1.2.3:80", "LOCALHOST",
-        "member.test"}) {
+  for (const char* host : {"kv.test", "KV.test:1", "kv.test.", "node1:2379",
+                           "proxy.test", "", "[::1]:2379", "[fe80::2%25eth0]",
+                           "10.1.2.3:80", "LOCALHOST", "member.test"}) {
     EXPECT_EQ(StatusAt("::1", policy, "GET", {{"Host", host}}), 200U) << host;
   }
   for (const char* host :

@@ -83,9 +83,8 @@ CheckJson HashOf(KvClientOptions options, const CheckJson& member,
     }
     if (hash.status == 410) result["skipped"] = true;
     if (address.empty()) continue;
-    result["error"] = hash.error.empty()
-                          ? "another member answers at " + server
-                          : hash.error;
+    result["error"] =
+        hash.error.empty() ? "another member answers at " + server : hash.error;
   }
   return result;
 }

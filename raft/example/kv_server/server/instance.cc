@@ -88,16 +88,15 @@ InstanceOptions InstanceOptionsOf(const Flags& flags, raft::Logger& logger,
   options.peers.logger = &logger;
   options.peer_listener = PeerListener(flags, peer_tls);
   options.client_listener = ClientListener(flags, client_tls);
-  options.service = {
-      .id = flags.id,
-      .compatible = flags.compatible,
-      .lease_reads = flags.lease_reads,
-      .patience_ticks = TicksIn(flags.patience_ms, flags),
-      .tls = client_tls,
-      .quota = flags.quota,
-      .admin_names = flags.admin_names,
-      .patience = std::chrono::milliseconds(flags.patience_ms),
-      .executor = &executor};
+  options.service = {.id = flags.id,
+                     .compatible = flags.compatible,
+                     .lease_reads = flags.lease_reads,
+                     .patience_ticks = TicksIn(flags.patience_ms, flags),
+                     .tls = client_tls,
+                     .quota = flags.quota,
+                     .admin_names = flags.admin_names,
+                     .patience = std::chrono::milliseconds(flags.patience_ms),
+                     .executor = &executor};
   options.machine = {.compatible = flags.compatible,
                      .addresses = flags.cluster,
                      .digest = Sha256Of};
@@ -119,9 +118,8 @@ raft::Result<void> Instance::Start(const Flags& flags, InstanceOptions options,
   const raft::Index last = log->view().LastIndex();
   // Neither port is open before the machine exists.
   options.peer_listener.origin_policy.more_hosts =
-      options.client_listener.origin_policy.more_hosts = [this] {
-        return HostsOf(machine_->summary().members());
-      };
+      options.client_listener.origin_policy.more_hosts =
+          [this] { return HostsOf(machine_->summary().members()); };
   transport_ = std::make_unique<raft::http::HttpTransport>(
       peer_loop_, options.peers, options.peer_listener);
   peers_ = std::make_unique<Peers>(

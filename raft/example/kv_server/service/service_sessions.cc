@@ -35,24 +35,25 @@ void Service::CheckSessionThenWrite(Call call, AnswerPtr answer) {
   const Command session = {.client = call.command.client,
                            .sequence = call.command.sequence,
                            .since = call.command.since};
-  node_.Read(
-      EncodeQuestion(
-          {.kind = Question::Kind::kSession, .text = Encode(session)}),
-      options_.patience_ticks,
-      [this, call = std::move(call),
-       answer = std::move(answer)](raft::Answer&& came) mutable {
-        if (came.outcome != raft::Outcome::kApplied) {
-          ++counters_.proposals_failed;
-          return answer->Send(FailureOf(came));
-        }
-        std::optional<uint64_t>& since = call.command.since;
-        if (since != kNoPosition && since > came.place.index) {
-          came.value = EncodeSessionRefusal(SessionRefusal::kFuturePosition);
-        }
-        if (!came.value.empty()) return answer->Send(ResponseTo(call, came));
-        if (!options_.summary->checks_sessions()) since.reset();
-        WriteWithinQuota(std::move(call), std::move(answer));
-      });
+  node_.Read(EncodeQuestion(
+                 {.kind = Question::Kind::kSession, .text = Encode(session)}),
+             options_.patience_ticks,
+             [this, call = std::move(call),
+              answer = std::move(answer)](raft::Answer&& came) mutable {
+               if (came.outcome != raft::Outcome::kApplied) {
+                 ++counters_.proposals_failed;
+                 return answer->Send(FailureOf(came));
+               }
+               std::optional<uint64_t>& since = call.command.since;
+               if (since != kNoPosition && since > came.place.index) {
+                 came.value =
+                     EncodeSessionRefusal(SessionRefusal::kFuturePosition);
+               }
+               if (!came.value.empty())
+                 return answer->Send(ResponseTo(call, came));
+               if (!options_.summary->checks_sessions()) since.reset();
+               WriteWithinQuota(std::move(call), std::move(answer));
+             });
 }
 
 std::string Service::VersionAdvice() const {

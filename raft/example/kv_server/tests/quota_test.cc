@@ -58,8 +58,7 @@ TEST(Quota, DeletesAndAnnouncementsAreAlwaysAdmitted) {
        {Encode({.kind = Command::Kind::kDelete, .key = "k"}),
         Encode({.kind = Command::Kind::kDeleteEqual, .key = "k"}),
         Encode({.kind = Command::Kind::kDelete, .key = "k", .since = 300}),
-        EncodeUpgrade({1}),
-        EncodeAnnouncement({1, "http://a:1", 7})}) {
+        EncodeUpgrade({1}), EncodeAnnouncement({1, "http://a:1", 7})}) {
     EXPECT_TRUE(AdmitCommand(command, full, 2 * kPairBytesMax, false));
   }
 }

@@ -35,11 +35,13 @@ class SmallTable : public Roster {
   }
   // With entries of the older kind.
   void EvictAll() {
-    for (int i = 0; i < 4; ++i) RefusalOf({.client = 100 + index, .sequence = 1});
+    for (int i = 0; i < 4; ++i)
+      RefusalOf({.client = 100 + index, .sequence = 1});
   }
   std::string Snapshot() {
     std::string bytes;
-    std::get<Machine::Pieces>(machine.TakePicture())([&](std::string_view piece) {
+    std::get<Machine::Pieces>(
+        machine.TakePicture())([&](std::string_view piece) {
       bytes += piece;
     }).value();
     return bytes;
@@ -50,7 +52,8 @@ class SmallTable : public Roster {
         .value();
   }
 
-  Machine machine{{.addresses = {{1, "a"}, {2, "b"}}, .clients_kept = 2}, *this};
+  Machine machine{{.addresses = {{1, "a"}, {2, "b"}}, .clients_kept = 2},
+                  *this};
   raft::Index index = 0;
 };
 
@@ -85,7 +88,8 @@ TEST(SessionHorizon, WithoutAPositionOnlySequence1OpensASession) {
   table.Upgrade();
   const Command second = {.client = 7, .sequence = 2, .since = kNoPosition};
   EXPECT_EQ(table.RefusalOf(second), SessionRefusal::kMayBeEvicted);
-  EXPECT_FALSE(table.RefusalOf({.client = 7, .sequence = 1, .since = kNoPosition}));
+  EXPECT_FALSE(
+      table.RefusalOf({.client = 7, .sequence = 1, .since = kNoPosition}));
   EXPECT_FALSE(table.RefusalOf(second));
   table.EvictAll();
   EXPECT_EQ(table.RefusalOf(second), SessionRefusal::kMayBeEvicted);
