@@ -3,15 +3,14 @@
 import argparse
 import pathlib
 import re
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from typing import Any
 
 from harness.campaign import falls
-from harness.campaign.fixes import Status
 
-Records = dict[str, dict[str, Any]]
 # Longer signatures may contain #, so they cannot have a comment on their line.
 COMMENTED = re.compile(r"\s*([\w-]+(?:: \w+)?)\s+#")
+NAME = re.compile(r"[\w-]+-[0-9a-f]{8}")
 
 
 class Acknowledged:
@@ -23,21 +22,20 @@ class Acknowledged:
             lines = self.path.read_text(encoding="utf-8-sig").splitlines()
         except (OSError, UnicodeDecodeError) as error:
             raise argparse.ArgumentTypeError(f"cannot read {path}: {error}") from None
-        self.lines = {line.strip() for line in lines}
-        self.lines |= {found[1] for found in map(COMMENTED.match, lines) if found}
-
-    def failing(self, stored: Records, red: Records, seen: Collection[str],
-                statuses: dict[str, Status]) -> Records:
-        """The violations that still occur and are not listed. One without a
-        confirmed fix counts, unless this campaign has no way to replay it."""
-        remaining = {name: record for name, record in stored.items() if name in seen or (
-            statuses.get(name) not in (None, Status.PASSES, Status.UNAVAILABLE)
-            and falls.state(record) != falls.FIXED)}
-        return {name: record for name, record in (red | remaining).items()
-                if not self.lines & set(aliases(record))}
+        entries = {line.strip() for line in lines}
+        entries |= {found[1] for found in map(COMMENTED.match, lines) if found}
+        self.names = sorted({entry if NAME.fullmatch(entry) else falls.name_of(entry)
+                             for entry in entries if entry and not entry.startswith("#")})
 
 
-def aliases(record: dict[str, Any]) -> list[str]:
-    """The lines that acknowledge a violation."""
-    signatures = [record["signature"], *record.get("former", ())]
-    return [*map(str.strip, signatures), *map(falls.name_of, signatures)]
+def is_listed(record: Mapping[str, Any], names: Collection[str]) -> bool:
+    """Whether `Acknowledged.names` has the violation, perhaps under a former name."""
+    return any(falls.name_of(form) in names
+               for signature in (record["signature"], *record.get("former", ()))
+               for form in (signature, signature.strip()))
+
+
+def advice(file: Acknowledged | None) -> str:
+    """Introduces the line that would acknowledge a violation."""
+    where = file.path if file else "a file, and pass that as --acknowledged"
+    return f"It is not acknowledged. To postpone its fix, add this line to {where}:"

@@ -5,9 +5,9 @@ sees them."""
 import os
 import time
 
-from harness.campaign import coarse_keys, falls, records
+from harness.campaign import coarse_keys, falls, losses, occurrences, records
 from harness.campaign.engines.engine import fell_in
-from harness.campaign.fixes import Status, status_of
+from harness.campaign.fixes import Status, replay, status_of
 from harness.campaign.recover import recover
 from harness.campaign.store import SCHEDULES, UNSORTED
 from harness.campaign.wording import count
@@ -27,7 +27,7 @@ def identify(store, program, engines, say):
                 if fell := fell_in(program, path):
                     if program.tests_user_code:
                         fell.signature = coarse_keys.signature_in(store, fell.signature, fell.evidence)
-                    keep(store, fell, "a killed campaign", program.build_for(path))
+                    keep(store, fell, "a killed campaign", program.build_for(path), ".textproto")
                 path.unlink()
         elif asked:
             for path in files:
@@ -50,9 +50,8 @@ def identify_input(store, program, engines, path):
     os.replace(path, aside)
 
 
-def keep(store, fell, engine, build):
+def keep(store, fell, engine, build, ending=""):
     name = falls.name_of(fell.signature)
-    ending = ".textproto" if fell.exhibit.parent.name == SCHEDULES else ""
     exhibit = store.add_exhibit(name, fell.exhibit.read_bytes(), ending)
     if store.read(store.path / f"falls/{name}.json"):
         return  # It was noted before the kill.
@@ -64,6 +63,28 @@ def keep(store, fell, engine, build):
         round(time.time(), 3), engine, fell.seed, build, command,
         fell.evidence)
     store.add_fall(record)
+
+
+def restore_records(store, program, say):
+    """Replays the traces that have lost their record, and makes a new one if they
+    fail. Inputs are left to `identify`. Returns the Status of the other traces."""
+    statuses = {}
+    for name in losses.without_record(store, store.falls()):
+        for path in store.exhibits(name):
+            if path.suffix != ".textproto":
+                store.add_input(name.rpartition("-")[0], path.read_bytes(), UNSORTED)
+            elif fell := fell_in(program, path):
+                fell.signature = occurrences.with_name(fell.signature, name)
+                keep(store, fell, "a trace without a record", program.build_for(path), path.suffix)
+                statuses[name] = Status.MASKED
+            elif statuses.get(name, Status.PASSES) is Status.PASSES:
+                statuses[name] = replay(program, path, "")
+        if name in store.falls():
+            say(f"{name}: restored its record from its trace")
+            statuses.pop(name, None)
+        elif name in statuses:
+            say(f"{name} has lost its record: {statuses[name].value}")
+    return statuses
 
 
 def look_at_known(store, program, engines, say):
@@ -105,6 +126,7 @@ def begin(store, program, engines, say):
         for campaign in recover(store):
             say(f"recovered the results of killed campaign {campaign}")
         coarse_keys.refine(store, program, say)
+        statuses = restore_records(store, program, say)
         identify(store, program, engines, say)
-    return look_at_known(store, program,
-                         {engine.name: engine for engine in engines}, say)
+    return statuses | look_at_known(store, program,
+                                    {engine.name: engine for engine in engines}, say)

@@ -42,6 +42,7 @@ class Plan:
     offered: tuple = ()  # All engines that could have run, for the record.
     has_more_engines: bool = False  # Whether `--engines all` would add any.
     settings: tuple = ()  # Of --set, which the fuzz targets do not take.
+    acknowledged: tuple = ()  # Names of violations.
 
 
 class Campaign:
@@ -67,7 +68,8 @@ class Campaign:
                   machine=platform.node(), cores=os.cpu_count(),
                   jobs=plan.jobs, build=build, options=list(plan.options),
                   offered=list(plan.offered), ci_run=attempts.ci_run(),
-                  until_violation=plan.until_violation)
+                  until_violation=plan.until_violation,
+                  acknowledged=list(plan.acknowledged))
         # A report must see a campaign that is killed before its first results.
         store.add_run(self.record())
         self.known = self.known_before = store.seen()
@@ -86,6 +88,7 @@ class Campaign:
         self.done = {"runs": 0, "actions": 0}
         self.actions_on = collections.Counter()  # By backend.
         self.fallen = {}     # What fell here, by name: how often.
+        self.went_outside = False  # Whether a run left the fault model.
         self.stopped = None  # By which signal, or why.
         self.failed = {}     # Engines that died, and a store that was full.
         self.began = self.saved = time.monotonic()
@@ -216,6 +219,8 @@ class Campaign:
         self.actions_on[ended.engine.backend] += outcome.actions
         if what := "a fuzz target" if ended.engine.target else ended.engine.programs and "a property":
             outcome.ineffective = dict.fromkeys(self.plan.settings, f"{what} draws its own settings")
+        outside = outcome.outside or not all(one.inside_atlas for one in outcome.falls)
+        self.went_outside |= outside
         runs_ended = collections.Counter()
         for name, violation in zip(names, outcome.falls):
             if violation.kind == "schedule":
@@ -234,7 +239,7 @@ class Campaign:
             incomplete=list(outcome.incomplete), idle=outcome.idle,
             ineffective=outcome.ineffective, doubt=outcome.doubt, ended=runs_ended,
             histories=outcome.histories, calls=outcome.calls, states=outcome.states,
-            models=outcome.models,
+            models=outcome.models, outside=outside,
             cut_short=bool(ended.finishing and not outcome.died and self.is_over()),
             died=int(bool(outcome.died)))
         runs.add_engine(self.rows, line)
@@ -285,7 +290,7 @@ class Campaign:
                                        fell.exhibit.suffix, fell.story)
             record = self.store.add_fall(record)
             if name not in self.fallen:
-                news += falls.is_red(record, [self.name])
+                news += falls.is_news(record, [self.name])
                 self.watch.fell(name, record, falls.state(record, [self.name]))
             self.fallen[name] = times
             names.append(name)
@@ -346,10 +351,13 @@ class Campaign:
         self.failed["store"] = (f"{self.store.path}: {error.strerror}; "
                                 "earlier results are intact")
 
-    def close(self, told=(), excused=()):
+    def close(self, told=(), excused=(), traces_pass=()):
         """Notes that the falls of these names were told, that others do not
-        count here, and how it ended. Returns its record."""
+        count here, and how it ended. `traces_pass` names violations that have
+        lost their record. Returns the campaign's record."""
         how = runs.INTERRUPTED if self.stopped else runs.DONE
+        judged = {"excused": sorted(excused), "failing": sorted(told),
+                  "traces_pass": sorted(traces_pass)}
         try:
             for name in told:
                 record = self.store.read(self.store.path / f"falls/{name}.json")
@@ -357,8 +365,7 @@ class Campaign:
                     self.store.add_fall(dict(record, told={
                         self.name: self.now()}))
             self.note("end", how=how, why=self.stopped or "",
-                      excused=sorted(excused), failing=sorted(told),
-                      damaged=sorted(self.store.damaged))
+                      damaged=sorted(self.store.damaged), **judged)
             self.save()
             self.store.remove_work(self.work)
         except OSError as error:
@@ -366,6 +373,5 @@ class Campaign:
         self.journal.close()
         self.alive.close()
         # After a full disk, the journal lacks the end.
-        return self.record() | {
-            "how": runs.INTERRUPTED if self.stopped else runs.DONE, "why": self.stopped or "",
-            "excused": sorted(excused), "failing": sorted(told)}
+        return self.record() | judged | {
+            "how": runs.INTERRUPTED if self.stopped else runs.DONE, "why": self.stopped or ""}

@@ -3,10 +3,11 @@ cause, and one command."""
 
 import re
 import shlex
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from typing import Any
 
 from harness.campaign import called, falls, wording
+from harness.campaign.acknowledged import is_listed
 from harness.campaign.finish import UNTOLD, in_order
 from harness.campaign.store import SUBJECT_PLACEHOLDER, Store, era_of, story_of
 from harness.campaign.subject import printable
@@ -97,10 +98,13 @@ def command(store: Store, name: str, record: Record) -> str:
     return trace_command(store, name, record)
 
 
-def texts(store: Store, states: dict[str, str]) -> Iterator[str]:
-    """These violations for a terminal, the gravest first."""
+def texts(store: Store, states: dict[str, str], advice: str,
+          listed: Collection[str] = ()) -> Iterator[str]:
+    """These violations for a terminal, the gravest first. `advice` precedes the
+    line that would acknowledge one that is not `listed`."""
     for name, record in in_order(store.falls()).items():
         if name in states:
+            postpone = () if is_listed(record, listed) else (advice, f"  {name}")
             yield "\n  ".join([f"{heading(name, record, states[name])}:",
                                *account(store, name, record).split("\n"),
-                               f"To replay it: {command(store, name, record)}"])
+                               f"To replay it: {command(store, name, record)}", *postpone])

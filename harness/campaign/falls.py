@@ -175,9 +175,8 @@ def state(record, campaigns=()):
     return KNOWN if set(record["told"]) - set(campaigns) else NEW
 
 
-def is_red(record, campaigns=()):
-    """Whether it fails campaigns: a fall that nobody was told of, or one that
-    was mended before."""
+def is_news(record, campaigns=()):
+    """Whether no other campaign has reported it, or it is a regression."""
     unheard = not set(record["told"]) - set(campaigns)
     now = state(record, campaigns)
     return now in (NEW, RETURNED) or (now == FLAKY and unheard)

@@ -5,7 +5,8 @@ import functools
 import pathlib
 import tempfile
 
-from harness.campaign import falls
+from harness.campaign import acknowledged, falls
+from harness.campaign.fixes import Status
 from harness.campaign.hexdump import hexdump
 from harness.campaign.store import era_of, story_of
 from harness.campaign.wording import count
@@ -21,11 +22,19 @@ def in_order(violations):
         not falls.is_black_box(row[1]), -falls.last(row[1]))))
 
 
-def reds(store, campaign):
-    """The falls that fail it, by name. Also what others found and nobody was
-    told of: a campaign that was killed could not tell."""
+def failing(store, campaign, statuses):
+    """The violations that fail a campaign, by name: all that are neither fixed nor
+    acknowledged. One that it cannot replay counts only if no campaign has reported it."""
+    def remains(name, record):
+        if name in campaign.fallen:
+            return True
+        if falls.state(record) == falls.FIXED or not (record["inside_atlas"] or campaign.went_outside):
+            return False
+        return (statuses.get(name) not in (None, Status.PASSES, Status.UNAVAILABLE)
+                or falls.is_news(record, [campaign.name]))
+
     return {name: record for name, record in in_order(store.falls()).items()
-            if falls.is_red(record, [campaign])}
+            if remains(name, record) and not acknowledged.is_listed(record, campaign.plan.acknowledged)}
 
 
 def has_story(store, name):

@@ -6,9 +6,9 @@ In any order, and however often, the same stores give the same files.
 import pathlib
 
 from harness.campaign import (coverage, falls, guides, inputs, migration,
-                              records, seeds, subject, wording)
+                              mixed_store, owner, records, seeds, wording)
 from harness.campaign.recover import recover
-from harness.campaign.store import (INPUTS, SETTINGS, Refused, check_format,
+from harness.campaign.store import (INPUTS, LIBRARY, SETTINGS, Refused, check_format,
                                     exhibits_in, has_results, join_settings,
                                     whole_files)
 from harness.campaign.subject_name import is_exact, subject_of
@@ -72,14 +72,17 @@ def merge(store, other):
         raise Refused(f"{other}: a store cannot be merged with itself")
     is_current = check_format(other)
     if subject_of(other) or has_results(other):
-        subject.claim(store, subject_of(other), is_exact(other))
+        owner.claim(store, subject_of(other), is_exact(other),
+                    machine=owner.machine_of(other))
+        if not owner.is_claimed(other) and len(mixed_store.programs_in(other)) > 1:
+            (store.path / LIBRARY).unlink(missing_ok=True)  # The next campaign divides it.
     recover(store, other)
     merge_exhibits(store, other, merge_records(store, other, is_current))
     merge_inputs(store, other)
 
 
-def doubled(store):
+def doubled(store, stored=None):
     """Yields a line for each two campaigns that ran the same seeds."""
-    for a, b, count in seeds.overlaps(store.runs().values()):
+    for a, b, count in seeds.overlaps((stored or store.runs()).values()):
         yield (f"campaigns {a} and {b} ran the same seeds "
                f"({wording.count(count, 'seed')})")

@@ -12,6 +12,7 @@ from typing import Any
 from harness.campaign import falls
 
 NUMBER = re.compile(r" \(\d+\)$")
+NUMBER_MAX = 100
 
 
 def numbered(signature: str, known: dict[str, dict[str, Any]]) -> str:
@@ -24,6 +25,12 @@ def numbered(signature: str, known: dict[str, dict[str, Any]]) -> str:
         number += 1
         candidate = f"{signature} ({number})"
     return candidate
+
+
+def with_name(signature: str, name: str) -> str:
+    """The signature with the number that gives this name, or else unchanged."""
+    forms = (f"{signature} ({number})" for number in range(2, NUMBER_MAX))
+    return next((form for form in forms if falls.name_of(form) == name), signature)
 
 
 def reported(signature: str) -> str:

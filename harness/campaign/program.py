@@ -11,7 +11,7 @@ import subprocess
 import tempfile
 from typing import Any
 
-from harness.campaign import called, records
+from harness.campaign import called, mixed_store, records
 from harness.campaign.build import server_simulation
 from harness.campaign.store import Refused
 from harness.support.installation import HAS_CHECKOUT, installed_commit
@@ -73,6 +73,7 @@ class Program:
 
     def __init__(self, path):
         self.path = pathlib.Path(path).resolve()
+        self.machine = None  # The name of the user's state machine.
         self.called = shlex.split(called.from_here(CALLED))[0]
         self.build = build_of(self.path)
         # Its reports say what it was built from.
@@ -84,6 +85,8 @@ class Program:
         if " with " in self.build["version"] and self.has_state_machine:
             # Our commit does not identify the user's code.
             self.build |= {"commit": "", "state_machine": True}
+            self.machine = mixed_store.name_of(
+                mixed_store.workload_in(self.build["version"]), os.fspath(path))
 
     def version(self):
         return self.run("--version", text=True, errors="replace",

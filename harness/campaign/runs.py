@@ -5,7 +5,11 @@ is made of it again and again, and at the end for good. Of a campaign that was
 killed its journal is left, and the next one on the store makes the record.
 """
 
+import collections.abc
 import itertools
+import marshal
+import sys
+import zlib
 
 from harness.campaign import goals, records, seeds
 
@@ -72,6 +76,8 @@ def fold(journal):
             if backend := line.get("backend", goals.UNKNOWN):
                 goals.add(run["backends"], backend, line)
                 add_clusters(run["clusters"], backend, line)
+            if line.get("outside"):
+                run["outside"] = True
             if line.get("doubt"):
                 run["inconclusive"][line["engine"]] = line["doubt"]
             run["fell"] = sorted({*run["fell"], *line["fell"]})
@@ -93,7 +99,7 @@ def fold(journal):
             run["missed"][line["violation"]] = line["actions"]
         elif line["is"] == "end":
             run["how"], run["why"] = line["how"], line.get("why", "")
-            for names in "excused", "failing", "damaged":
+            for names in "excused", "failing", "damaged", "traces_pass":
                 run[names] = line.get(names, [])
     # What a slice had claimed when it was killed counts as run.
     taken += [[first, end] for first, end in claimed.items()]
@@ -101,6 +107,25 @@ def fold(journal):
     run["twice"] = seeds.count(taken) - seeds.count(run["seeds"])
     run["curve"] = thinned(curve)
     return run
+
+
+class Packed(collections.abc.Mapping):
+    """A stored record with its large tables compressed. A store has thousands."""
+    LARGE = "milestones", "could", "backends", "curve", "engines", "offered", "ineffective"
+
+    def __init__(self, run):
+        self.rows = {sys.intern(key): zlib.compress(marshal.dumps(value), 1)
+                     if key in self.LARGE else value for key, value in run.items()}
+
+    def __getitem__(self, key):
+        value = self.rows[key]
+        return marshal.loads(zlib.decompress(value)) if key in self.LARGE else value
+
+    def __iter__(self):
+        return iter(self.rows)
+
+    def __len__(self):
+        return len(self.rows)
 
 
 def total(run, what):

@@ -1,8 +1,10 @@
 """The store: what campaigns remember, as plain files.
 
     format                  which version of this it is
-    subject                 the implementation, unless it is ours (subject.py)
+    subject                 the implementation, unless it is ours (owner.py)
     subject.exact           see subject_name.py
+    library                 exists if it has only results of our library
+    state_machine           the name of the user's state machine (owner.py)
     falls/NAME.json         a record per signature (falls.py)
     falls/NAME/             its shortest traces or inputs, with their stories
     runs/CAMPAIGN.json      a line per campaign (runs.py)
@@ -29,10 +31,11 @@ import pathlib
 import re
 import shlex
 import shutil
+import tempfile
 import time
 
 from harness.campaign import falls, migration, records, runs, sightings
-from harness.campaign.subject_name import subject_of
+from harness.campaign.subject_name import stored_name, subject_of
 from harness.support.installation import DEFAULT_STORE
 
 USUAL = DEFAULT_STORE
@@ -46,6 +49,7 @@ INPUTS = ("corpus", "incubating", "quarantine", UNSORTED)
 
 
 SETTINGS = "settings.json"
+LIBRARY, STATE_MACHINE = "library", "state_machine"
 # Stored commands have this in place of the adapter's command.
 SUBJECT_PLACEHOLDER = "--subject COMMAND"
 
@@ -86,9 +90,20 @@ def has_results(path):
         "falls/*.json", "runs/*.json", "work/*/journal", "coverage.json"))
 
 
+def copy_of_results(store, folder):
+    """Leaves out the fuzzers' inputs, of which a reader needs only the names."""
+    for path in store.rglob("*"):
+        to = folder / path.relative_to(store)
+        if path.is_file() and to.relative_to(folder).parts[0] not in (*INPUTS, "work", "report"):
+            records.write_whole(to, path.read_bytes(), synced=False)
+    if (store / "corpus").is_dir():
+        (folder / "corpus").symlink_to(store / "corpus")
+    return folder
+
+
 class Store:
     """Raises Refused if it cannot be used. `say` is told what was set aside.
-    One that is only `read` must be there."""
+    One that is only `read` must be there, and may be read-only."""
 
     def __init__(self, path, say=print, read=False):
         self.path, self.say = pathlib.Path(path).resolve(), say
@@ -97,8 +112,17 @@ class Store:
         self.damaged = set()  # The names of the files that were set aside.
         if read and not (self.path / "format").exists():
             raise Refused(f"{self.path}: not a campaign store")
-        usable_folder(self.path)
+        self.shown = self.path  # In commands and messages.
+        self.default = USUAL  # Commands find this one without --store.
+        self.is_writable = not read or os.access(self.path, os.W_OK)
+        if self.is_writable:
+            usable_folder(self.path)
         is_current = check_format(self.path)
+        if not self.is_writable:
+            if is_current:
+                return
+            self.copy = tempfile.TemporaryDirectory()  # For the migration.
+            self.path = copy_of_results(self.path, pathlib.Path(self.copy.name))
         for name in ("falls", "runs", *INPUTS, "work"):
             (self.path / name).mkdir(exist_ok=True)
         # A store may lie in a repository: what is this machine's stays out.
@@ -115,11 +139,14 @@ class Store:
         # For the input of a fuzz target, --program would name that target.
         if self.program and not (violation and violation["kind"] == "input"):
             subject += f" --program {shlex.quote(self.program)}"
-        return subject + ("" if self.path == USUAL
-                          else f" --store {shlex.quote(str(self.path))}")
+        return subject + ("" if self.shown == self.default
+                          else f" --store {shlex.quote(str(self.shown))}")
 
     def subject(self):
         return subject_of(self.path)
+
+    def state_machine(self):
+        return stored_name(self.path, STATE_MACHINE)
 
     def subject_option(self):
         if self.subject_command is None:
@@ -137,6 +164,11 @@ class Store:
 
     def set_aside(self, path, why):
         """A damaged file stops nobody, and is not lost."""
+        if not self.is_writable:
+            if path.name not in self.damaged:
+                self.say(f"{path}: {why}; skipped")
+            self.damaged.add(path.name)
+            return
         aside = self.path / "damaged" / f"{path.name}.{time.time_ns()}"
         aside.parent.mkdir(exist_ok=True)
         with contextlib.suppress(FileNotFoundError):  # Another one saw it, too.
@@ -166,11 +198,11 @@ class Store:
             self.set_aside(path, damaged)
             return None
 
-    def read_all(self, folder):
+    def read_all(self, folder, form=dict):
         """The records in it, by name."""
-        found = {path.stem: self.read(path)
-                 for path in sorted((self.path / folder).glob("*.json"))}
-        return {name: record for name, record in found.items() if record}
+        return {path.stem: form(record)
+                for path in sorted((self.path / folder).glob("*.json"))
+                if (record := self.read(path))}
 
     def join(self, path, join, record):
         """Joins a record with what is there. Returns what is there then."""
@@ -190,10 +222,10 @@ class Store:
         return self.join(f"falls/{name}.json", falls.join, record)
 
     def runs(self):
-        return self.read_all("runs")
+        return self.read_all("runs", runs.Packed)
 
     def add_run(self, run):
-        return self.join(f"runs/{run['campaign']}.json", runs.join, run)
+        return self.join(f"runs/{run['campaign']}.json", runs.join, dict(run))
 
     def seen(self):
         return (self.read(self.path / "seen.json") or {"seen": {}})["seen"]

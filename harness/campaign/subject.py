@@ -1,8 +1,7 @@
 """Campaigns on a subject: another Raft implementation, behind an adapter.
 
-A store belongs to one implementation, or to Raftproof's own library. It holds
-the implementation's name but never the adapter's command, which comes only from
-the command line.
+A store holds the implementation's name but never the adapter's command, which
+comes only from the command line.
 """
 
 import argparse
@@ -13,9 +12,9 @@ import subprocess
 import time
 from typing import Any
 
-from harness.campaign import records, subject_name
+from harness.campaign import subject_name
 from harness.campaign.program import Program
-from harness.campaign.store import Refused, Store, has_results
+from harness.campaign.store import Refused
 
 MINIMIZE_SECONDS = 30
 # Minimization ends with a replay in a new process, after its time limit.
@@ -98,29 +97,3 @@ class SubjectProgram(Program):
             "minimize", trace, "--out", out, "--minimize-for",
             f"{self.minimize_seconds:g}s",
             seconds=self.minimize_seconds + MINIMIZE_MARGIN_SECONDS)
-
-
-def describe(implementation: str | None) -> str:
-    return (f"the subject '{implementation}'" if implementation
-            else "Raftproof's own library")
-
-
-def claim(store: Store, implementation: str | None, is_exact: bool = False,
-          guessed: str | None = None) -> None:
-    """Gives an unused store to the implementation; None is Raftproof's own
-    library. `guessed` is its name from before its adapter gave the version
-    separately. Raises Refused if the store belongs to another one."""
-    with store.locked():
-        owner = store.subject()
-        if owner and owner == guessed and not subject_name.is_exact(store.path):
-            owner = implementation
-        if owner != implementation and (owner or has_results(store.path)):
-            raise Refused(f"{store.path} has results of {describe(owner)}, not "
-                          f"of {describe(implementation)}; use one store for "
-                          "each")
-        # Written each time: the files that a shard wrote form a valid store.
-        if implementation:
-            records.write_whole(store.path / subject_name.SUBJECT,
-                                implementation + "\n")
-        if is_exact:
-            records.write_whole(store.path / subject_name.EXACT, "")

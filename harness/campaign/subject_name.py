@@ -23,9 +23,9 @@ def is_exact(store: pathlib.Path) -> bool:
     return (store / EXACT).exists()
 
 
-def stored_name(store: pathlib.Path) -> str | None:
+def stored_name(store: pathlib.Path, file: str = SUBJECT) -> str | None:
     try:
-        text = (store / SUBJECT).read_text(errors="replace").strip()
+        text = (store / file).read_text(errors="replace").strip()
     except FileNotFoundError:
         return None
     return "".join(filter(str.isprintable, text)) or "unnamed"

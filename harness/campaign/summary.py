@@ -104,9 +104,9 @@ def result(run, verdict, failed):
         yield f"{colours.bad(wording.VERDICTS[verdict.word])}: {verdict.sentence}"
 
 
-def words(store, campaign, run, verdict, counters):
+def words(store, campaign, run, verdict, counters, advice):
     """Yields the lines."""
-    for text in failure.texts(store, verdict.failing):
+    for text in failure.texts(store, verdict.failing, advice, campaign.plan.acknowledged):
         yield from (text, "")
     lines = list(done(run))
     yield from lines

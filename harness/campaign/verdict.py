@@ -1,4 +1,4 @@
-"""Compares the campaign that was planned with the one that took place.
+"""Compares the campaigns that were planned with those that took place.
 
 Exit codes, the summary and every format of the report take the result from `judge`.
 A gap in one slice is only an omission (goals.py), as long as the requested search
@@ -8,13 +8,22 @@ took place in others.
 import dataclasses
 import itertools
 import math
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
-from harness.campaign import attempts, falls, finish, goals, runs, wording
+from harness.campaign import (
+    acknowledged,
+    attempts,
+    falls,
+    finish,
+    goals,
+    losses,
+    runs,
+    wording,
+)
 from harness.campaign.store import Store
 
-Record = dict[str, Any]
+Record = Mapping[str, Any]
 NO_ACTION = "no engine applied an action"
 # With fewer runs, a backend counts only as a part of the whole campaign.
 BACKEND_RUNS_MIN = 20
@@ -25,15 +34,8 @@ class Verdict:
     failing: dict[str, str]  # The state of each violation that fails the campaign.
     outside: int             # How many of those are outside the fault model.
     known: int               # Other violations that are not fixed.
-    # Why the campaign has not earned a pass. An interrupt explains `shortfalls`,
-    # and does not explain `defects`.
-    defects: list[str]
-    shortfalls: list[str]
-    hides: bool  # Whether a known violation can hide others.
-
-    @property
-    def doubts(self) -> list[str]:
-        return [*self.defects, *self.shortfalls]
+    doubts: list[str]        # Why the campaign has not earned a pass.
+    hides: bool              # Whether a known violation can hide others.
 
     @property
     def word(self) -> str:
@@ -49,22 +51,36 @@ class Verdict:
             parts.append(f"{wording.count(self.known, 'known violation')} not fixed{hides}")
         return "; ".join(parts)
 
-    def exit_code(self, interrupted: bool) -> int:
-        """`interrupted`: by the user, who needs no exit code to learn that."""
-        if self.failing:
-            return finish.RED
-        return finish.UNFIT if self.defects or (self.shortfalls and not interrupted) else finish.GOOD
+    @property
+    def exit_code(self) -> int:
+        return finish.RED if self.failing else finish.UNFIT if self.doubts else finish.GOOD
 
 
-def fails(night: list[Record], name: str, record: Record) -> bool:
-    """Whether a violation fails these campaigns, which are in order of time."""
-    if falls.state(record) == falls.FIXED:
-        return False
-    # A shard may have been repeated, and then its last judgement counts.
-    judged = {run["shard"][0]: name in run.get("failing", ()) for run in night
-              if name in (*run.get("failing", ()), *run.get("excused", ()))}
-    return any(judged.values()) if judged else bool(falls.is_red(
-        record, [run["campaign"] for run in night]))
+def failing(night: list[Record], violations: Mapping[str, Record]) -> list[str]:
+    """The violations that fail these campaigns, which are in order of time. Those
+    of every attempt count, unless the shard's last one acknowledges them."""
+    unfixed = {name: record for name, record in violations.items()
+               if falls.state(record) != falls.FIXED}
+    found: set[str] = set()
+    judged: set[str] = set()
+    for chain in attempts.by_last_attempt(night):
+        # A killed campaign has only the names of what it found.
+        failed = {name for run in chain for name in run.get("failing", run["fell"])}
+        excused = {name for run in chain for name in run.get("excused", ())}
+        listed = chain[-1].get("acknowledged", ())
+        for name, record in unfixed.items():
+            names = {name, *falls.former_names(record)}
+            # The mode `pr` fails if an acknowledged violation has become more frequent.
+            if acknowledged.is_listed(record, listed) and not names & {*chain[-1].get("failing", ())}:
+                judged.add(name)
+            elif names & failed:
+                found.add(name)
+            elif names & excused:
+                judged.add(name)
+    # The others come from a merged store, or were found just before a kill.
+    went_outside = any(run.get("outside") for run in night)
+    return [name for name, record in unfixed.items() if name in found or (
+        name not in judged and (record["inside_atlas"] or went_outside or not record["told"]))]
 
 
 def ranges(numbers: list[int]) -> str:
@@ -102,7 +118,7 @@ def tolerated(made: int, is_backend: bool) -> float:
 
 def hidden_by(last: list[Record], known: Collection[str]) -> Iterator[str]:
     """A run ends at its first violation, so it tests nothing after that."""
-    backends: Record = {}
+    backends: dict[str, Any] = {}
     for run in last:
         # A subject's search continues after a known violation.
         if not run["until_violation"] and "subject" not in run["build"]:
@@ -117,7 +133,7 @@ def hidden_by(last: list[Record], known: Collection[str]) -> Iterator[str]:
             return
 
 
-def defects_of(last: list[Record], damaged: Collection[str]) -> Iterator[str]:
+def gaps_in_the_results(last: list[Record], damaged: Collection[str]) -> Iterator[str]:
     if any(run.get("why") == runs.FULL_DISK for run in last):
         yield "the store cannot be written"
     if damaged := {*damaged, *(name for run in last for name in run.get("damaged", ()))}:
@@ -126,6 +142,9 @@ def defects_of(last: list[Record], damaged: Collection[str]) -> Iterator[str]:
         yield "the store has no campaign"
     elif attempts.ci_run() and last[-1]["ci_run"] != attempts.ci_run():
         yield "no campaign started in this CI run, so these results are older"
+
+
+def defects_of(last: list[Record]) -> Iterator[str]:
     if died := {name for run in last for name, row in run["engines"].items() if row["died"]}:
         yield f"an engine failed: {', '.join(sorted(died))}"
     yield from sorted({f"engine {name}: {why}" for run in last
@@ -138,27 +157,29 @@ def defects_of(last: list[Record], damaged: Collection[str]) -> Iterator[str]:
         yield f"{setting} cannot take effect: {reason}"
 
 
-def judge(night: list[Record], violations: dict[str, Record], damaged: Collection[str],
-          planned: Collection[int] | None = None) -> Verdict:
-    """`night` has the attempts of one campaign's shards, oldest first. `planned`
-    has the numbers of the shards to judge: by default, all."""
-    last = attempts.last_of_each_shard(night)
-    if planned is None:
-        planned = range(1, last[-1]["shard"][1] + 1) if last else ()
-    campaigns = [run["campaign"] for run in night]
-    failing = {name: falls.state(record, campaigns) for name, record in violations.items()
-               if fails(night, name, record)}
-    known = {name for name, record in violations.items()
-             if name not in failing and falls.state(record) != falls.FIXED}
-    hidden = list(hidden_by(last, known))
-    return Verdict(
-        failing, sum(not violations[name]["inside_atlas"] for name in failing), len(known),
-        defects=list(defects_of(last, damaged)),
-        shortfalls=[*gaps_in_the_plan(last, planned), *hidden] if last else [],
-        hides=not hidden and not any("subject" in run["build"] for run in last))
-
-
-def judge_stored(store: Store, night: list[Record]) -> Verdict:
-    """For a report: damage counts if any command has found it since the shards began."""
+def judge(store: Store, night: list[Record], stored: Collection[Record], own: bool = False) -> Verdict:
+    """`night` has the attempts to judge, oldest first, and `stored` all campaigns.
+    With `own` it is one shard that has just ended, which needs no others. Otherwise
+    damage counts if any command has found it since the shards began."""
     violations, last = store.falls(), attempts.last_of_each_shard(night)
-    return judge(night, violations, store.damaged | store.damaged_since(last[0]["began"] if last else 0))
+    lost = [name for name in losses.lost_in(store, stored, violations)
+            if not any(losses.is_settled(name, violations.get(name), run) for run in last)]
+    names = [run["campaign"] for run in night]
+    states = {name: falls.state(violations[name], names) for name in failing(night, violations)}
+    known = {name for name, record in violations.items()
+             if name not in states and falls.state(record) != falls.FIXED}
+    damaged = store.damaged | (
+        set() if own else store.damaged_since(min((run["began"] for run in last), default=0)))
+    doubts = list(gaps_in_the_results(last, damaged))
+    if lost := [name for name in lost if name not in states]:
+        doubts.append(losses.describe(store, lost))
+    hides = not any("subject" in run["build"] for run in last)
+    for shards in (campaigns := attempts.campaigns_of(last)):
+        planned = shards[0]["shard"][:1] if own else range(1, shards[0]["shard"][1] + 1)
+        hidden = list(hidden_by(shards, known))
+        hides &= not hidden
+        which = f"in campaign {shards[0]['campaign']}, " * (len(campaigns) > 1)
+        doubts += (which + doubt for doubt in
+                   (*defects_of(shards), *gaps_in_the_plan(shards, planned), *hidden))
+    return Verdict(states, sum(not violations[name]["inside_atlas"] for name in states),
+                   len(known), doubts, hides)

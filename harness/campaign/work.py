@@ -30,9 +30,11 @@ def total_of(rows: Iterable[Record]) -> Record:
 
 def engines_of(night: list[Record]) -> dict[str, Record]:
     """What each engine did in these campaigns together."""
-    names = dict.fromkeys(name for run in night for name in run["engines"])
-    return {name: total_of(run["engines"][name] for run in night if name in run["engines"])
-            for name in names}
+    totals: dict[str, Record] = {}
+    for run in night:
+        for name, row in run["engines"].items():
+            totals[name] = total_of((totals[name], row) if name in totals else (row,))
+    return totals
 
 
 def kinds_of(names: Iterable[str]) -> dict[str, list[str]]:

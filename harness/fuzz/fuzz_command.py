@@ -24,7 +24,7 @@ import sys
 import tempfile
 
 from harness.bench import profiles
-from harness.campaign import records, subject
+from harness.campaign import owner, records
 from harness.campaign.commands.options import add_store
 from harness.campaign.engines import table
 from harness.campaign.engines.engine import Budget
@@ -190,7 +190,7 @@ def open_store(path):
     """Also takes in the inputs of a ci/fuzz that was killed."""
     try:
         store = Store(path)
-        subject.claim(store, None)
+        owner.claim(store, None)
         with records.locked(store.path / "work/begins"):
             recover(store)
     except (Refused, OSError) as refused:

@@ -4,15 +4,14 @@ import json
 import shutil
 import sys
 
-from harness.campaign import (finish, firsts, fix_search, goals, runs, subject,
+from harness.campaign import (acknowledged, falls, finish, firsts, fix_search, goals,
                               summary, verdict)
 from harness.campaign.begin import begin
-from harness.campaign.build import built_program
 from harness.campaign.campaign import Campaign, Plan
-from harness.campaign.commands.opening import open_store
+from harness.campaign.commands.opening import open_for_campaign
 from harness.campaign.engines import choose, subjects, table
 from harness.campaign.engines.strategies import SERVER, refusal_of
-from harness.campaign.program import Program
+from harness.campaign.fixes import Status
 from harness.campaign.progress import Progress, tell
 from harness.campaign.signals import cut_short, on_signals
 from harness.campaign.store import SUBJECT_PLACEHOLDER, Refused, usable_folder
@@ -50,7 +49,8 @@ def plan_of(options, words, rows, program, engines):
                 actions=options.actions, mode=options.mode,
                 until_violation=options.until_violation,
                 options=without_command(words), offered=offered, has_more_engines=has_more,
-                settings=fix_search.settings_of(options.rest).set)
+                settings=fix_search.settings_of(options.rest).set,
+                acknowledged=options.acknowledged.names if options.acknowledged else ())
 
 
 def copy_out(store, red, folder):
@@ -59,48 +59,45 @@ def copy_out(store, red, folder):
             shutil.copyfile(path, folder / f"{name}{path.suffix}")
 
 
-def conclude(store, program, campaign, options, judge, statuses, worsened):
+def conclude(store, program, campaign, options, statuses, judge):
     """Says what came of it. Returns the exit code."""
-    before = red = finish.reds(store, campaign.name)
-    worse = {}
+    red = finish.failing(store, campaign, statuses)
     campaign.watch.clear()
     first = firsts.first_runs(campaign.known, campaign.known_before)
     try:
         if not campaign.stopped:  # By a signal, or a full disk.
             with cut_short(campaign.stop):
                 fix_search.confirm(store, program, campaign, statuses)
-                before = red = finish.reds(store, campaign.name)
+                red = finish.failing(store, campaign, statuses)
                 first += firsts.postponed(store)
                 if not store.subject():  # The fuzzers test only our library.
                     firsts.keep(store, program, first)
                 if not options.no_minimize:
                     finish.shorten_each(store, program, campaign.engines, red,
                                         campaign.watch.say)
-                red = judge(store, red)
-                worse = worsened(store, program, options, campaign, red)
-        if options.acknowledged:
-            red = options.acknowledged.failing(store.falls(), red,
-                                               campaign.fallen, statuses)
-            before = {*before, *statuses, *campaign.fallen}
-            for name in red:
-                campaign.watch.say(f"not acknowledged: fix {name}, or add that "
-                                   f"name to {options.acknowledged.path}")
-        red = red | worse
+                if judge:
+                    red = judge(store, program, options, campaign, statuses, red)
         if options.out:
             copy_out(store, red, options.out)
     except OSError as error:
         campaign.end_by(error)
     if campaign.stopped:
         firsts.postpone(store, first, campaign.name)
-    run = campaign.close(told=red, excused=set(before) - set(red))
-    judged = verdict.judge([run], store.falls(), store.damaged, planned=run["shard"][:1])
+    stored = store.falls()
+    run = campaign.close(
+        told=red, excused={name for name, record in stored.items()
+                           if name not in red and falls.state(record) != falls.FIXED},
+        traces_pass={name for name, status in statuses.items()
+                     if name not in stored and status is Status.PASSES})
+    judged = verdict.judge(store, [run], store.runs().values(), own=True)
     if options.json:
         lines = [json.dumps({**run, **goals.LeftOut([run]).facts(), "doubts": judged.doubts,
                              "verdict": judged.word, "sentence": judged.sentence})]
     else:
-        lines = summary.words(store, campaign, run, judged, options.counters)
+        lines = summary.words(store, campaign, run, judged, options.counters,
+                              acknowledged.advice(options.acknowledged))
     tell(sys.stdout, *lines)
-    return judged.exit_code(interrupted=run["how"] == runs.INTERRUPTED)
+    return judged.exit_code
 
 
 def split(words):
@@ -111,11 +108,9 @@ def split(words):
     return words[:at], words[at + 1:]
 
 
-def campaign(parser, words, mode, pick, judge=lambda _, red: red,
-             worsened=lambda *_: {}):
+def campaign(parser, words, mode, pick, judge=None):
     """A campaign from the command line to its exit code. `pick` chooses engines
-    as choose.choose does, `judge` which of the red falls stay so. `worsened`
-    returns the known violations that fail it anyway."""
+    as choose.choose does. `judge` returns the violations that fail it instead."""
     ours, flags = split(words)
     options, rest = parser.parse_known_args(ours)
     options.flags, options.rest, options.mode = flags, rest, mode
@@ -124,16 +119,14 @@ def campaign(parser, words, mode, pick, judge=lambda _, red: red,
         if options.subject is not None and mode != "batch":
             raise Refused("only the mode `batch` takes --subject")
         choose.announce_build(options, progress.say)
-        store, program = open_store(options, progress.say)
+        store, program = open_for_campaign(options, progress.say)
         if options.seconds >= choose.LONG_SECONDS:
             progress.store = store
         if options.out:
             usable_folder(options.out)
-        if program:
+        if store.subject():
             pick, rows = subjects.choose, subjects.rows_of(program)
         else:
-            subject.claim(store, None)
-            program = Program(options.program or built_program())
             rows = table.rows(program)
         check_run_options(program, rest, options.engines)
         engines = pick(store, program, options, run_options(options, rest),
@@ -152,5 +145,4 @@ def campaign(parser, words, mode, pick, judge=lambda _, red: red,
         running.stop(name)
     with on_signals(running.stop):
         running.run()
-        return conclude(store, program, running, options, judge, statuses,
-                        worsened)
+        return conclude(store, program, running, options, statuses, judge)

@@ -19,8 +19,8 @@ from harness.campaign.engines.models import EXPLORE, Explorer
 from harness.campaign.engines.strategies import SERVER
 from harness.campaign.engines.unit_properties import EachPropertyOnce
 from harness.campaign.slices import Slice
+from harness.campaign.owner import claim
 from harness.campaign.store import Refused, Store
-from harness.campaign.subject import claim
 from harness.support import units
 from harness.support.ran import ended
 

@@ -1,18 +1,22 @@
-"""Opens the store and the subject that a command line names."""
+"""Opens the store and the program that a command line names."""
 
 import argparse
+import contextlib
 import os
+import pathlib
 from collections.abc import Callable
 
-from harness.campaign import attempts, subject_name
+from harness.campaign import attempts, mixed_store, owner, subject_name
 from harness.campaign.build import built_program
 from harness.campaign.merge import merge
-from harness.campaign.store import USUAL, Refused, Store
-from harness.campaign.subject import SubjectProgram, claim
+from harness.campaign.program import Program
+from harness.campaign.store import USUAL, Refused, Store, usable_folder
+from harness.campaign.subject import SubjectProgram
+
+Say = Callable[[str], None]
 
 
-def open_default_store(program: SubjectProgram, say: Callable[[str], None],
-                       read: bool) -> Store:
+def open_default_store(program: SubjectProgram, say: Say, read: bool) -> Store:
     """Adds the results that release 0.4.0 kept in a store for each hash."""
     earlier = subject_name.stores_with_hashes(USUAL, program.implementation)
     store = Store(subject_name.default_store(USUAL, program.implementation),
@@ -28,7 +32,7 @@ def open_default_store(program: SubjectProgram, say: Callable[[str], None],
 def recorded_program(store: Store) -> str | None:
     """The --program of the last campaign, if that tested a state machine. It is only
     printed, because a store may come from elsewhere."""
-    runs = attempts.of_latest_campaign(store.runs().values())
+    runs = attempts.to_report(store.runs().values())
     if not runs or not runs[-1]["build"].get("state_machine"):
         return None
     parser = argparse.ArgumentParser(add_help=False, allow_abbrev=False)
@@ -37,22 +41,84 @@ def recorded_program(store: Store) -> str | None:
     return next((os.path.join(".", path) for path in named if os.path.isfile(path)), "PROGRAM")
 
 
-def open_store(options: argparse.Namespace, say: Callable[[str], None],
-               read: bool = False) -> tuple[Store, SubjectProgram | None]:
-    """Starts the subject of the command line, if any, and opens the store.
-    Raises Refused or OSError."""
-    path = options.program and os.path.join(".", options.program)
-    if options.subject is None:
-        for name in "reply_timeout", "minimize_for":
-            if getattr(options, name, None):
-                raise Refused(f"--{name.replace('_', '-')} needs --subject")
-        store = Store(options.store, say, read)
-        store.program = path or (recorded_program(store) if read else None)
-        return store, None
+def open_for_subject(options: argparse.Namespace, say: Say, read: bool) -> tuple[Store, SubjectProgram]:
     program = SubjectProgram(options.program or built_program(), options)
     store = (open_default_store(program, say, read) if options.store is USUAL
              else Store(options.store, say, read))
-    claim(store, program.implementation, program.is_exact, program.guessed)
+    if store.is_writable:
+        owner.claim(store, program.implementation, program.is_exact, program.guessed)
+    else:
+        owner.check(store, program.implementation, guessed=program.guessed)
     store.subject_command, store.reply_timeout = program.command, options.reply_timeout
-    store.program = path
+    store.program = named_program(options)
     return store, program
+
+
+def named_program(options: argparse.Namespace) -> str | None:
+    return str(os.path.join(".", options.program)) if options.program else None
+
+
+def refuse_options_of_subjects(options: argparse.Namespace) -> None:
+    for name in "reply_timeout", "minimize_for":
+        if getattr(options, name, None):
+            raise Refused(f"--{name.replace('_', '-')} needs --subject")
+
+
+def separate_machines(path: pathlib.Path, program: Program, say: Say) -> None:
+    """Divides a store that several programs have shared. The default one keeps only
+    the library's results, and another one those of `program`."""
+    def place(machine: str) -> pathlib.Path:
+        if machine == mixed_store.UNNAMED and program.machine:
+            machine = program.machine
+        return subject_name.default_store(USUAL if path is USUAL else path / "campaign", machine)
+
+    if not (path / "format").exists() or owner.is_claimed(path):
+        return
+    programs = mixed_store.programs_in(path)
+    if path is USUAL or (len(programs) > 1 and (program.machine or mixed_store.LIBRARY) in programs):
+        keeps = None if path is USUAL or mixed_store.LIBRARY in programs else program.machine
+        mixed_store.separate(Store(path, say), keeps, place)
+
+
+def open_for_campaign(options: argparse.Namespace, say: Say) -> tuple[Store, Program]:
+    """Starts the program, and claims its store. Raises Refused or OSError."""
+    if options.subject is not None:
+        return open_for_subject(options, say, read=False)
+    refuse_options_of_subjects(options)
+    if options.store is not USUAL:
+        usable_folder(options.store)  # Before a long build.
+    program = Program(options.program or built_program())
+    separate_machines(options.store, program, say)
+    default = subject_name.default_store(USUAL, program.machine) if program.machine else USUAL
+    store = Store(default if options.store is USUAL else options.store, say)
+    owner.claim(store, None, machine=program.machine)
+    store.program, store.default = named_program(options), default
+    return store, program
+
+
+def default_store_of(program: pathlib.Path | None) -> pathlib.Path:
+    """The results of a state machine move there in its first campaign."""
+    # A fuzz target would take --version for a reason to fuzz.
+    if program and "_fuzz" not in program.name:
+        with contextlib.suppress(Refused, OSError):  # Reading a store needs no program.
+            if machine := Program(program).machine:
+                own = subject_name.default_store(USUAL, machine)
+                return own if own.exists() or not USUAL.exists() else USUAL
+    others = sorted(path.parent for path in USUAL.parent.glob(f"{USUAL.name}-*/format"))
+    if others and not (USUAL / "format").exists():
+        raise Refused(f"{USUAL}: not a campaign store; name the --program or the --subject, "
+                      f"or pass one of these as --store: {', '.join(map(str, others))}")
+    return USUAL
+
+
+def open_to_read(options: argparse.Namespace, say: Say) -> tuple[Store, SubjectProgram | None]:
+    """Starts the subject of the command line, if any. Raises Refused or OSError."""
+    if options.subject is not None:
+        return open_for_subject(options, say, read=True)
+    refuse_options_of_subjects(options)
+    path = default_store_of(options.program) if options.store is USUAL else options.store
+    store = Store(path, say, read=True)
+    store.program = named_program(options) or recorded_program(store)
+    if options.store is USUAL:
+        store.default = path
+    return store, None

@@ -13,13 +13,12 @@ from harness.support import units
 
 EXIT_CODES = """\
 Exit codes:
-    0    no new violation, even if the campaign was interrupted
-    1    a new violation or a regression; with --acknowledged, any violation
-         that the file does not list
+    0    every violation is fixed or acknowledged
+    1    a violation that is neither
     2    bad usage or input
-    3    inconclusive: an engine failed, the disk was full, a file of the
-         store was damaged, a required coverage goal was not reached, or
-         known violations ended most runs
+    3    inconclusive: the campaign was interrupted, an engine failed, the
+         disk was full, the store was damaged, a required coverage goal was
+         not reached, or known violations ended most runs
     130  interrupted before the campaign started"""
 
 
@@ -52,7 +51,8 @@ def names(text):
 def add_store(parser):
     parser.add_argument("--store", type=pathlib.Path, default=USUAL,
                         metavar="DIR", help="the folder that holds violations, "
-                        "coverage and fuzz inputs (default: out/campaign)")
+                        "coverage and fuzz inputs (default: out/campaign, or "
+                        "out/campaign-NAME for a state machine or a subject)")
 
 
 def add_program(parser, of="raftproof"):
@@ -105,8 +105,8 @@ def parser_of_campaigns(description, usual="1m"):
     parser.add_argument("--until-violation", action="store_true",
                         help="stop at the first violation, even a known one")
     parser.add_argument("--acknowledged", type=Acknowledged, metavar="FILE",
-                        help="fail on every violation that still occurs, unless "
-                        "a line of FILE has its name or signature")
+                        help="do not fail on the violations whose name or "
+                        "signature is on a line of FILE")
     parser.add_argument("--no-minimize", action="store_true",
                         help="do not minimize failing traces")
     parser.add_argument("--counters", action="store_true",
@@ -114,7 +114,7 @@ def parser_of_campaigns(description, usual="1m"):
     parser.add_argument("--json", action="store_true",
                         help="print the summary as one JSON object")
     parser.add_argument("--out", type=pathlib.Path, metavar="DIR",
-                        help="also copy the traces of new violations to DIR")
+                        help="also copy the traces of the failing violations to DIR")
     add_program(parser)
     add_subject(parser, "to test instead of Raftproof's library")
     add_minimize_for(parser)

@@ -9,8 +9,8 @@ from harness.campaign.build import RAFTPROOF, SERVER_SIMULATION
 from harness.campaign.commands import batch
 from harness.campaign.commands.options import parser_of_campaigns
 from harness.campaign.engines import choose, table
+from harness.campaign.fixes import Status
 from harness.campaign.program import needs_servers
-from harness.campaign.progress import Progress
 from harness.campaign.store import Refused
 from harness.campaign.wording import count
 from harness.support.installation import HAS_CHECKOUT, needs_checkout
@@ -22,9 +22,10 @@ measured by the `coverage` mode, get most of the time. The other engines get a
 minimum share, and their fuzz targets are not built. The threaded node keeps at
 least a quarter of the time.
 
-A new violation fails the campaign unless it reproduces on the merge base. Any
-other one fails it if the change has it more often than the merge base, in
-equally many runs (p < 0.01). The merge base is built only for these checks."""
+A violation that occurs with the change fails the campaign unless it is
+acknowledged or reproduces on the merge base. Those fail it if the change has
+them more often than the merge base, in equally many runs (p < 0.01). The merge
+base is built only for these checks."""
 HUNK = re.compile(r"^@@ -\S+ \+(\d+)(?:,(\d+))? @@")
 
 
@@ -74,26 +75,24 @@ def pick(store, program, options, run_options, say):
     return engines
 
 
-def judge_by(base, say):
-    """Returns what leaves out falls that the merge base has, too."""
-    def judge(store, red):
-        shown = {name: store.exhibits(name)[0] for name in red
-                 if store.exhibits(name)}
-        if not shown:
-            return red
-        say("building the merge base ...")
-        commit, old = merge_base(base), []
-        with bisect.Tree() as tree:
-            for name, path in shown.items():
-                try:
-                    if bisect.falls_at(tree, commit, red[name], path):
-                        old.append(name)
-                        say(f"{name}: also reproduces on the merge base")
-                except bisect.Unbuilt as unbuilt:
-                    say(f"{name} counts as new because it cannot be checked "
-                        f"on the merge base: {unbuilt}")
-        return {name: row for name, row in red.items() if name not in old}
-    return judge
+def not_on_the_base(store, base, red, say):
+    """Leaves out the violations that the merge base has, too."""
+    shown = {name: store.exhibits(name)[0] for name in red
+             if store.exhibits(name)}
+    if not shown:
+        return red
+    say("building the merge base ...")
+    commit, old = merge_base(base), []
+    with bisect.Tree() as tree:
+        for name, path in shown.items():
+            try:
+                if bisect.falls_at(tree, commit, red[name], path):
+                    old.append(name)
+                    say(f"{name}: also reproduces on the merge base")
+            except bisect.Unbuilt as unbuilt:
+                say(f"{name} counts as new because it cannot be checked "
+                    f"on the merge base: {unbuilt}")
+    return {name: row for name, row in red.items() if name not in old}
 
 
 def worsened(store, program, options, campaign, red):
@@ -118,6 +117,14 @@ def worsened(store, program, options, campaign, red):
             base, program, known, options.seconds / 10, say)}
 
 
+def judge(store, program, options, campaign, statuses, red):
+    """The violations that the change has brought, or made more frequent."""
+    red = not_on_the_base(store, options.base, {
+        name: record for name, record in red.items()
+        if name in campaign.fallen or statuses.get(name) is Status.FAILS}, campaign.watch.say)
+    return red | worsened(store, program, options, campaign, red)
+
+
 def main(words, _):
     parser = parser_of_campaigns(DESCRIPTION, usual="10m")
     parser.prog = f"{called.CAMPAIGN} pr"
@@ -128,5 +135,4 @@ def main(words, _):
     options, _ = parser.parse_known_args(batch.split(words)[0])
     if not HAS_CHECKOUT:
         parser.exit(2, f"{parser.prog}: {needs_checkout('this mode')}\n")
-    return batch.campaign(parser, words, "pr", pick,
-                          judge_by(options.base, Progress().say), worsened)
+    return batch.campaign(parser, words, "pr", pick, judge)

@@ -4,7 +4,7 @@ import argparse
 import sys
 import time
 
-from harness.campaign import called
+from harness.campaign import attempts, called, losses
 from harness.campaign.build import built_program
 from harness.campaign.commands.options import (add_program, add_store,
                                                at_least_one)
@@ -38,8 +38,13 @@ def kept_targets(store):
 def forget_campaigns(store, days):
     """Removes the records of campaigns that ended so long ago. What fell and
     what was seen stays; seeds are drawn from so many that none comes twice."""
-    old = [name for name, run in store.runs().items()
-           if run["ended"] < time.time() - days * 86400]
+    stored, violations = store.runs(), store.falls()
+    # A record may be all that is left of a violation.
+    latest = attempts.to_report(stored.values())[-1:]
+    lost = {name for name in losses.lost_in(store, stored.values(), violations)
+            if not any(losses.is_settled(name, violations.get(name), run) for run in latest)}
+    old = [name for name, run in stored.items()
+           if run["ended"] < time.time() - days * 86400 and not lost & losses.names_in(run)]
     for name in old:
         (store.path / f"runs/{name}.json").unlink(missing_ok=True)
     return len(old)

@@ -7,7 +7,7 @@ import pathlib
 import sys
 
 from harness.campaign import called, records, subject, wording
-from harness.campaign.commands.opening import open_store
+from harness.campaign.commands.opening import open_to_read
 from harness.campaign.commands.options import add_program, add_store
 from harness.campaign.report.junit import junit
 from harness.campaign.report.markdown import markdown
@@ -21,8 +21,8 @@ FORMS = {"report.html": page, "report.md": markdown, "report.xml": junit,
          "report.sarif": sarif,
          "report.json": lambda view: json.dumps(view, indent=1) + "\n"}
 DESCRIPTION = f"""Writes {', '.join(FORMS)}.
-The report covers the last campaign, including all of its shards, and every
-violation in the store. Each new violation also gets its trace or fuzz input, and
+The report covers every campaign of the CI run, or outside CI the last one, and
+every violation in the store. Each failing violation also gets its trace or fuzz input, and
 each trace an HTML page. If $GITHUB_STEP_SUMMARY is set, the Markdown is appended
 to that file."""
 EXIT_CODES = """Exit codes: 0 the report was written, whatever its result; 2 bad
@@ -54,7 +54,9 @@ def main(words, _):
         print(line, file=sys.stderr)
 
     try:
-        store, program = open_store(options, say, read=True)
+        store, program = open_to_read(options, say)
+        if not options.out and not store.is_writable:
+            raise Refused(f"{store.shown} is read-only; name a folder for the report with --out")
         folder = options.out or store.path / "report"
         view = write_report(store, folder, program or options.program, say)
         if summary := os.environ.get("GITHUB_STEP_SUMMARY"):

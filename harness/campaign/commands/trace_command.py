@@ -2,20 +2,21 @@
 
 import argparse
 import itertools
+import pathlib
 import subprocess
 import sys
 
 from harness.campaign import (attempts, bisect, called, failure, falls, finish,
-                              promote, subject)
+                              owner, promote, subject)
 from harness.campaign.build import built_program, require_checkout
-from harness.campaign.commands.opening import open_store
+from harness.campaign.commands.opening import open_to_read
 from harness.campaign.commands.options import (add_minimize_for, add_program,
                                                add_store)
 from harness.campaign.engines import targets
 from harness.campaign.engines.fuzzers import Fuzzer
 from harness.campaign.program import Program
 from harness.campaign.report import overview
-from harness.campaign.store import Refused
+from harness.campaign.store import Refused, usable_folder
 
 DESCRIPTION = """Prints the history of a violation, replays its shortest trace or
 fuzz input on the current build, and writes an HTML page of the trace."""
@@ -40,21 +41,24 @@ def find(store, beginning):
 
 
 def tell(store, name, record):
-    night = attempts.of_latest_campaign(store.runs().values())
+    night = attempts.to_report(store.runs().values())
     row = overview.row_of_fall(store, name, record, night)
     print(f"{row['heading']}:\n{row['account']}\n\n{overview.history_of(row)}")
     if failure.is_short(row["command"]):
         print(f"First run: {row['command']}")
 
 
-def show(store, program, name, trace):
+def show(store, program, name, trace, out):
     """Replays it, and writes a page about it."""
     print(f"Replaying {trace}")
     sys.stdout.flush()
     program.called = store.program or program.called
     program.run("replay", trace)
-    page = store.path / "report" / f"{name}.html"
-    page.parent.mkdir(exist_ok=True)
+    if not out and not store.is_writable:
+        print(f"{store.shown} is read-only; to write the trace's page, name a folder with --out")
+        return
+    page = (out or store.path / "report") / f"{name}.html"
+    usable_folder(page.parent)
     program.run("view", trace, "--html", page)
 
 
@@ -123,6 +127,9 @@ def parse_options(words):
     add_program(parser, "raftproof, or of the fuzz target,")
     subject.add_subject(parser, "to replay its trace")
     add_minimize_for(parser)
+    parser.add_argument("--out", type=pathlib.Path, metavar="DIR",
+                        help="the folder for the trace's page (default: "
+                        "report/ in the store)")
     parser.add_argument("--minimize", action="store_true",
                         help="minimize the trace or input first")
     parser.add_argument("--bisect", dest="good", metavar="COMMIT",
@@ -141,10 +148,10 @@ def parse_options(words):
 def work(options):
     if options.good or options.promote:
         require_checkout("--promote" if options.promote else "--bisect")
-    store, tool = open_store(options, print, read=True)
+    store, tool = open_to_read(options, print)
     if store.subject() and (options.good or options.promote):
         raise Refused("--bisect and --promote are for Raftproof's own library, "
-                      f"not for {subject.describe(store.subject())}")
+                      f"not for {owner.describe(store.subject())}")
     name, record = find(store, options.name)
     tell(store, name, record)
     if not store.exhibits(name):
@@ -153,7 +160,7 @@ def work(options):
         return finish.GOOD
     if store.subject() and not tool:
         raise Refused("to replay the trace, name the adapter of "
-                      f"{subject.describe(store.subject())} with --subject")
+                      f"{owner.describe(store.subject())} with --subject")
     if store.program and not options.program:
         advice = "to replay the trace, name the state machine's program with --program"
         if options.minimize or options.promote or options.good:
@@ -164,6 +171,8 @@ def work(options):
     tool = (fuzzer_of(store, record, options.program) if is_input else
             tool or Program(options.program or built_program()))
     if options.minimize:
+        if not store.is_writable:
+            raise Refused(f"{store.shown} is read-only, so it cannot keep a minimized trace")
         finish.shorten(store, tool, name, record)
     path = store.exhibits(name)[0]
     if options.promote:
@@ -174,7 +183,7 @@ def work(options):
     elif is_input:
         show_input(tool, path)
     else:
-        show(store, tool, name, path)
+        show(store, tool, name, path, options.out)
     return finish.GOOD
 
 

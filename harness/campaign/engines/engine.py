@@ -93,6 +93,7 @@ class Outcome:
     grown: float = 0
     falls: list = dataclasses.field(default_factory=list)
     died: str = ""      # How the engine itself ended, if not in good order.
+    outside: bool = False  # Some of its runs left the fault model.
     idle: bool = False  # None of its actions had an effect.
     doubt: str = ""     # Another reason why its own verdict is inconclusive.
     # The requested settings that it cannot use, each with the reason.

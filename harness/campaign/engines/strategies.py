@@ -127,6 +127,7 @@ class Strategy(Engine):
             runs=report["runs"], actions=report["actions"],
             end=first + report["runs"],
             committed=report["committed"],
+            outside=bool(report["runs_outside_fault_model"]),
             calls=report.get("calls", {}).get("runs", 0),
             milestones={name: count for name, count
                         in report["milestones"].items() if count},

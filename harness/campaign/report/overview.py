@@ -10,10 +10,11 @@ from harness.campaign.report import estimate
 from harness.campaign.report.tree import tree_of
 from harness.campaign.report.unseen import unseen
 from harness.campaign.store import story_of
-from harness.campaign.verdict import fails, judge_stored
+from harness.campaign.verdict import judge
 
 ORDER = (falls.NEW, falls.RETURNED, falls.FLAKY, falls.KNOWN, falls.FIXED)
 EVIDENCE = 2000  # Letters of it.
+CURVE_POINTS = 6000  # Of all campaigns together, but at least 1 each.
 
 
 def day(time):
@@ -22,14 +23,14 @@ def day(time):
                                            ).strftime("%Y-%m-%d %H:%M")
 
 
-def row_of_fall(store, name, record, night):
+def row_of_fall(store, name, record, night, red=False):
     campaigns = [run["campaign"] for run in night]
     sample = falls.sample(record)
     shown = store.exhibits(name)
     stories = [story_of(path) for path in shown if story_of(path).exists()]
     state = falls.state(record, campaigns)
     return {
-        "name": name, "state": state, "red": fails(night, name, record),
+        "name": name, "state": state, "red": red,
         "heading": failure.heading(name, record, state),
         "account": failure.account(store, name, record),
         "signature": record["signature"], "kind": record["kind"],
@@ -83,7 +84,7 @@ def silent_runs(night, fallen):
     return max(ran - fell, 0)
 
 
-def row_of_run(run):
+def row_of_run(run, points):
     return {"campaign": run["campaign"], "began": day(run["began"]),
             "seconds": round(run["ended"] - run["began"]), "how": run["how"],
             "machine": run["machine"], "jobs": run["jobs"],
@@ -92,7 +93,7 @@ def row_of_run(run):
             "start": str(run["start"]), "shard": run["shard"],
             "runs": runs.total(run, "runs"),
             "actions": runs.total(run, "actions"),
-            "new": runs.total(run, "new"), "curve": run["curve"],
+            "new": runs.total(run, "new"), "curve": runs.thinned(run["curve"], points),
             "fell": run["fell"]}
 
 
@@ -105,20 +106,21 @@ def growth(history, all_runs):
 
 def overview(store):
     all_runs, fallen = store.runs(), store.falls()
-    night = attempts.of_latest_campaign(all_runs.values())
+    night = attempts.to_report(all_runs.values())
     last = attempts.last_of_each_shard(night)
-    rows = [row_of_fall(store, name, record, night)
-            for name, record in fallen.items()]
-    rows.sort(key=lambda row: (
-        row["state"] == falls.FIXED, not row["black_box"],
-        ORDER.index(row["state"]), row["name"]))
     engines, milestones = work.engines_of(night), reached(last)
     left_out = goals.LeftOut(last)
     never = sorted({gap.goal for gap in left_out.required()})
     seen, coverage = store.seen(), store.coverage()
     measured, settings = store.measured(), store.settings()
     store.read_all(guides.FOLDER)  # Only to notice a damaged one.
-    verdict = judge_stored(store, night)
+    verdict = judge(store, night, all_runs.values())
+    rows = [row_of_fall(store, name, record, night, name in verdict.failing)
+            for name, record in fallen.items()]
+    rows.sort(key=lambda row: (
+        row["state"] == falls.FIXED, not row["black_box"],
+        ORDER.index(row["state"]), row["name"]))
+    points = max(CURVE_POINTS // max(len(all_runs), 1), 1)
     looked = sum(run["looked"] for run in all_runs.values())
     is_counted = estimate.among(all_runs.values())
     silent = silent_runs(night, fallen)
@@ -146,7 +148,7 @@ def overview(store):
             "history": growth(coverage["history"], all_runs)},
         "residual": {"runs": silent, "chance": estimate.residual(silent),
                      "missed": estimate.missed(silent)},
-        "night": [row_of_run(run) for run in night],
-        "campaigns": [row_of_run(run) for run in sorted(
+        "night": [row_of_run(run, points) for run in night],
+        "campaigns": [row_of_run(run, points) for run in sorted(
             all_runs.values(), key=lambda run: run["began"])],
-        "same_seeds": list(doubled(store))}
+        "same_seeds": list(doubled(store, all_runs))}

@@ -4,10 +4,12 @@ import collections
 import shlex
 from typing import Any
 
-from harness.campaign import called, goals
+from harness.campaign import attempts, called, goals
 from harness.campaign.wording import count
 from harness.campaign.work import kinds_of
 from harness.support.formatting import duration
+
+COMMANDS_MAX = 20
 
 
 def wall_seconds(campaigns: list[dict[str, Any]]) -> int:
@@ -44,7 +46,9 @@ def scope(view: dict[str, Any]) -> list[tuple[str, str]]:
     shards = f" in {len(jobs)} shards" if len(jobs) > 1 else ""
     runs, actions = (sum(run[key] for run in campaigns)
                      for key in ("runs", "actions"))
-    mode = [] if last["mode"] == "batch" else [last["mode"]]
+    # One for each campaign of a CI run.
+    commands = {(run["start"], attempts.search_of(run)): shlex.join(
+        [run["mode"]] * (run["mode"] != "batch") + run["options"]) for run in campaigns}
     return [
         ("Tested", last["version"]),
         ("Duration", f"{duration(wall_seconds(campaigns))} on "
@@ -54,6 +58,6 @@ def scope(view: dict[str, Any]) -> list[tuple[str, str]]:
                  f"{count(actions, 'simulated action')}"),
         *([] if view["user_code"] else [("Checks", view["checked"])]),
         ("Engines", ", ".join(kinds_of(view["engines"])) or "none"),
-        ("Command",
-         f"{called.CAMPAIGN} {shlex.join([*mode, *last['options']])}".strip()),
+        *(("Command", f"{called.CAMPAIGN} {words}".strip())
+          for words in list(dict.fromkeys(commands.values()))[-COMMANDS_MAX:]),
         *omissions(view, of_library=False)]

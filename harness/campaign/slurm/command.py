@@ -16,9 +16,10 @@ import sys
 import time
 from typing import NoReturn
 
-from harness.campaign import finish, records, runs, seeds, subject
+from harness.campaign import finish, records, runs, seeds
 from harness.campaign.build import built_program, server_simulation
 from harness.campaign.commands import batch
+from harness.campaign.commands.opening import open_for_campaign
 from harness.campaign.engines import choose
 from harness.campaign.engines.strategies import SERVER
 from harness.campaign.program import Program, sum_of
@@ -87,12 +88,10 @@ def copy_once(program: pathlib.Path, folder: pathlib.Path, label: str) -> None:
     (folder / file_name(label)).symlink_to(shared.name)
 
 
-def prepare(store: Store, options: argparse.Namespace) -> Submission:
+def prepare(store: Store, program: Program, options: argparse.Namespace) -> Submission:
     """Builds the programs, checks the options and writes the plan."""
     if options.out:
         usable_folder(options.out)
-    choose.announce_build(options, say)
-    program = Program(options.program or built_program())
     batch.check_run_options(program, options.rest, options.engines)
     engines = choose.choose(store, program, options,
                             batch.run_options(options, options.rest), say)
@@ -119,7 +118,10 @@ def prepare(store: Store, options: argparse.Namespace) -> Submission:
             shutil.copy(server_simulation(program.path), folder / "bin/raftproof_server")
     records.write_whole(folder / "job.sh", SCRIPT)
     records.write(folder / "plan.json", dataclasses.asdict(plan))
-    return Submission(folder)
+    submission = Submission(folder)
+    submission.named_program.parent.mkdir()
+    submission.named_program.symlink_to("../raftproof")
+    return submission
 
 
 def merge_leftovers(store: Store, program: pathlib.Path | None) -> None:
@@ -233,7 +235,6 @@ class Watcher:
         self.changed = time.monotonic()
         say(f"cancelling job array {self.array}; the merge job keeps what the "
             "tasks found (interrupt again to stop waiting)")
-        (self.submission.folder / "cancelled").touch()
         client.cancel(self.array)
 
     def wait(self) -> bool:
@@ -259,13 +260,13 @@ class Watcher:
 
 def run(options: argparse.Namespace) -> int:
     client.require()
-    store = Store(options.store, say)
-    subject.claim(store, None)
+    choose.announce_build(options, say)
+    store, program = open_for_campaign(options, say)
     (store.path / FOLDER).mkdir(exist_ok=True)
     signals: list[str] = []
     with records.locked(store.path / FOLDER / "lock"):
         merge_leftovers(store, options.program)
-        submission = prepare(store, options)
+        submission = prepare(store, program, options)
         with on_signals(signals.append):
             submit(submission, options)
     watcher = Watcher(submission, signals)

@@ -12,6 +12,7 @@ import time
 from collections.abc import Callable, Iterator
 
 from harness.campaign import (
+    acknowledged,
     begin,
     called,
     failure,
@@ -57,13 +58,13 @@ def conclude(submission: Submission, store: Store,
     campaigns = [run["campaign"] for run in every]
     with records.locked(store.path / "work/begins"):
         begin.identify(store, program, [], store.say)
-    red = {name: record for name, record in store.falls().items()
-           if verdict.fails(every, name, record)}
+    stored = store.falls()
+    red = {name: stored[name] for name in verdict.failing(every, stored)}
     if submission.plan.minimize:
         finish.shorten_each(store, program, {}, red, store.say)
     if submission.plan.out:
         copy_out(store, red, pathlib.Path(submission.plan.out))
-    if campaigns:  # The next campaign counts these violations as known.
+    if campaigns:  # They are known from now on.
         for record in red.values():
             store.add_fall(dict(record, told={campaigns[-1]: time.time()}))
     return red
@@ -76,26 +77,16 @@ def ending(attempts: list[Record]) -> str:
     return KILLED if how == runs.UNFINISHED else how
 
 
-def exit_code(submission: Submission, result: Record, judged: verdict.Verdict) -> int:
-    """A cancelled task is no failure."""
-    if result["violations"]:
-        return finish.RED
-    endings = {task["ending"] for task in result["tasks"]}
-    cancelled = (submission.folder / "cancelled").exists()
-    if endings == {NOT_STARTED} or (endings & {KILLED, NOT_STARTED} and not cancelled):
-        return finish.UNFIT
-    return judged.exit_code(interrupted=cancelled or runs.INTERRUPTED in endings)
-
-
 def result_of(submission: Submission, store: Store) -> Record:
     attempts = {task: submission.attempts(task) for task in submission.tasks()}
-    every = [run for task in attempts.values() for run in task]
+    every = sorted((run for task in attempts.values() for run in task),
+                   key=lambda run: run["began"])
     red = conclude(submission, store, every)
     campaigns = [run["campaign"] for run in every]
     view = write_report(store, store.path / "report", submission.program,
                         store.say)
-    judged = verdict.judge_stored(store, sorted(every, key=lambda run: run["began"]))
-    result = {
+    judged = verdict.judge(store, every, store.runs().values())
+    return {
         "seed": submission.plan.seed,
         "runs": sum(runs.total(run, "runs") for run in every),
         "actions": sum(runs.total(run, "actions") for run in every),
@@ -108,13 +99,11 @@ def result_of(submission: Submission, store: Store) -> Record:
                         "see": failure.trace_command(store, name, record)}
                        for name, record in red.items()],
         "failures": list(failure.texts(store, {
-            name: falls.state(record, campaigns) for name, record in red.items()})),
-        # Without a run, the report describes an earlier campaign.
-        "verdict": view["verdict"] if every else "unfit",
-        "sentence": view["sentence"] if every else "no task started",
+            name: falls.state(record, campaigns) for name, record in red.items()}, acknowledged.advice(None))),
+        "verdict": judged.word, "exit_code": judged.exit_code,
+        "sentence": judged.sentence if every or red else "no task started",
         "same_seeds": view["same_seeds"],
         "report": str(store.path / "report/report.html")}
-    return {**result, "exit_code": exit_code(submission, result, judged)}
 
 
 def sync_filesystem(path: pathlib.Path) -> None:

@@ -6,7 +6,6 @@
     bin/         copies of the programs, which a later build cannot change
     task-I/      the store of task I; no other process writes to it
     task-I.log   its output; merge.log has the output of the merge job
-    cancelled    exists if the user interrupted the submitter
     result.json  written by the merge, which then removes bin/ and task-I/
 """
 
@@ -45,6 +44,8 @@ class Submission:
         self.store = folder.parents[2]
         self.program = folder / "bin/raftproof"
         self.plan = Plan(**records.read(folder / "plan.json"))
+        # A state machine without a name goes by that of its file.
+        self.named_program = folder / "bin/named" / pathlib.Path(self.plan.program or "raftproof").name
 
     def tasks(self) -> range:
         return range(1, self.plan.tasks + 1)

@@ -68,7 +68,7 @@ def run(submission: Submission, task: int) -> int:
 
     # The last value of an option counts.
     words = [*plan.words, *limits, f"--store={store.path}",
-             f"--program={submission.program}", f"--seed={plan.seed}",
+             f"--program={submission.named_program}", f"--seed={plan.seed}",
              f"--shard={task}/{plan.tasks}",
              *([f"--out={plan.out}"] if plan.out else []),
              *(["--", *plan.flags] if plan.flags else [])]

@@ -128,7 +128,7 @@ def test_inputs_and_crashes_of_a_killed_campaign_are_kept(
     assert said[0] == ("1 possibly failing input not checked yet; to check, "
                        "run with --engines log_fuzz"), said
     (name, fall), = store.falls().items()
-    assert falls.is_red(fall) and falls.sample(fall)["engine"] == "wire_fuzz"
+    assert falls.is_news(fall) and falls.sample(fall)["engine"] == "wire_fuzz"
 
     def data_in(folder):
         return [path.read_bytes() for path in records.files_in(folder)]
@@ -416,7 +416,7 @@ def test_what_falls_while_it_incubates_is_told(folder, store, program):
     records.write_whole(store.path / "incubating/wire_fuzz/x", "DIE")
     Inputs(store, fuzzer, lambda _: None).hatch()
     begin.begin(store, program, [fuzzer], lambda _: None)
-    assert len(finish.reds(store, "next")) == 1
+    assert [falls.is_news(one, ["next"]) for one in store.falls().values()] == [True]
 
 
 @with_store

@@ -162,7 +162,7 @@ def test_what_falls_on_the_merge_base_too_does_not_count(folder):
     said = []
     with mock.patch.object(bisect, "Tree", lambda: tree), mock.patch.object(
             pr_command, "merge_base", lambda _: "c1"):
-        left = pr_command.judge_by("main", said.append)(store, red)
+        left = pr_command.not_on_the_base(store, "main", red, said.append)
     assert list(left) == ["fresh", "mended", "unbuilt", "nothing"], said
     assert ("unbuilt counts as new because it cannot be checked on the merge "
             "base: c1") in said
@@ -172,8 +172,7 @@ def test_the_report_agrees_that_what_is_old_does_not_count(folder):
     program = fake_raftproof.write(folder / "bad", bug="log_matching", every=5)
     parser = options.parser_of_campaigns("")
     parser.set_defaults(seconds=60)
-    for judge, code, verdict in ((lambda _, red: {}, 0, "green"),
-                                 (lambda _, red: red, 1, "red")):
+    for judge, code, verdict in ((lambda *_: {}, 0, "green"), (None, 1, "red")):
         store = folder / verdict
         words = ["--program", program, "--store", store, "--runs", "99"]
         with contextlib.redirect_stdout(None):

@@ -122,7 +122,7 @@ def test_a_fall_of_a_shard_with_a_build_of_its_own_is_new(folder):
     view_of(folder, ["x: #"], shard=[1, 2])
     store = Store(folder)
     fall, = store.falls().values()
-    store.add_fall(dict(fall, told={"night": 1e9}))
+    store.add_fall(dict(fall, told={"night": 1e9}, inside_atlas=True))
     store.add_run(any_run("other", shard=[2, 2], began=1e9 + 1,
                           build=dict(BUILD, sum="def")))
     assert overview.overview(store)["verdict"] == "red"

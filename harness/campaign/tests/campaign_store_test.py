@@ -28,6 +28,10 @@ def with_folder(test):
     return run
 
 
+RUN = {"options": [], "build": {"sum": "", "commit": "", "version": ""}, "fell": [], "began": 1,
+       "start": 1, "shard": [1, 1], "ci_run": ""}
+
+
 def fell(campaign, time, build, signature="log_matching: #"):
     record = falls.fall(signature, kind="schedule", inside_atlas=True)
     record["sightings"][campaign] = falls.sighting(
@@ -42,11 +46,11 @@ def test_a_fall_is_new_known_fixed_and_returned():
     # The campaign that told of it still calls it new; the next one does not.
     assert falls.state(fall, ["first"]) == "new"
     assert falls.state(fall, ["second"]) == "known"
-    assert not falls.is_red(fall, ["second"])
+    assert not falls.is_news(fall, ["second"])
     fall = falls.replayed(fall, MENDED, 20, fell=False)
     assert falls.state(fall) == "fixed" and falls.since(fall) == "c2"
     again = falls.replayed(fall, AGAIN, 30, fell=True)
-    assert falls.state(again) == "returned" and falls.is_red(again)
+    assert falls.state(again) == "returned" and falls.is_news(again)
     seen = falls.join(fall, fell("third", 30, AGAIN))
     assert falls.state(seen) == "returned"
     assert falls.state(falls.replayed(again, MENDED, 40, False)) == "fixed"
@@ -54,9 +58,9 @@ def test_a_fall_is_new_known_fixed_and_returned():
 
 def test_one_build_that_both_falls_and_does_not_is_flaky():
     fall = falls.replayed(fell("first", 10, OLD), OLD, 12, fell=False)
-    assert falls.state(fall) == "flaky" and falls.is_red(fall)
+    assert falls.state(fall) == "flaky" and falls.is_news(fall)
     told = falls.join(fall, dict(fall, told={"first": 13}))
-    assert not falls.is_red(told, ["second"])
+    assert not falls.is_news(told, ["second"])
 
 
 def test_seeds_of_campaigns_shards_and_cores_are_disjoint():
@@ -157,7 +161,7 @@ def test_a_violation_that_passed_and_fails_again_is_a_regression_with_any_hash()
                 fall = falls.passed(falls.passed(fall, fixed_with, time), fixed_with, time + 1)
                 assert falls.state(fall) == "fixed" and len(fall["replays"]) == time // 20
                 fall = falls.join(fall, fell(f"at {time}", time + 10, back_with))
-                assert falls.state(fall) == "returned" and falls.is_red(fall, ["next"])
+                assert falls.state(fall) == "returned" and falls.is_news(fall, ["next"])
 
 
 def test_a_late_shards_replay_of_old_traces_hides_no_find_of_another():
@@ -191,7 +195,7 @@ def any_store(folder, draw):
         told = "It fell." if len(trace) % 2 else None
         store.add_exhibit(falls.name_of(fall["signature"]), trace,
                           ".textproto", told)
-        store.add_run({"campaign": campaign, "slices": draw.randrange(3),
+        store.add_run({**RUN, "campaign": campaign, "slices": draw.randrange(3),
                        "how": draw.choice([runs.DONE, runs.UNFINISHED]),
                        "seeds": []})
         store.add_seen({str(draw.randrange(9)): [draw.randrange(99)]})
@@ -289,7 +293,7 @@ def test_a_store_of_another_version_and_one_that_cannot_be_written_are_refused(
 def test_old_campaigns_are_forgotten_but_not_what_they_found(folder):
     store = Store(folder)
     for name, days in (("old", 100), ("new", 80)):
-        store.add_run({"campaign": name, "how": "done", "slices": 1,
+        store.add_run({**RUN, "campaign": name, "how": "done", "slices": 1,
                        "ended": time.time() - days * 86400})
     store.add_fall(fell("old", 1, OLD))
     assert prune_command.forget_campaigns(store, 90) == 1
@@ -300,7 +304,7 @@ def test_old_campaigns_are_forgotten_but_not_what_they_found(folder):
 def test_two_campaigns_that_ran_the_same_seeds_are_named(folder):
     store = Store(folder)
     for name, interval in (("a", [1, 9]), ("b", [4, 6]), ("c", [9, 10])):
-        store.add_run({"campaign": name, "how": "done", "slices": 1,
+        store.add_run({**RUN, "campaign": name, "how": "done", "slices": 1,
                        "seeds": [interval]})
     assert list(doubled(store)) == [
         "campaigns a and b ran the same seeds (2 seeds)"]

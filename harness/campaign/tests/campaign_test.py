@@ -59,7 +59,10 @@ def expect(got, code, *texts):
 def test_a_bug_is_new_known_fixed_and_returned():
     expect(campaign("life", "bad"), 1, "New violation log_matching-",
            "A node <b>fell</b>.", "ci/campaign trace log_matching-")
-    expect(campaign("life", "bad"), 0, "still reproduces",
+    expect(campaign("life", "bad"), 1, "still reproduces", "Failed: 1 known violation",
+           "pass that as --acknowledged:\n    log_matching-06c596c5\n")
+    expect(campaign("life", "rare", runs=1), 1, "still reproduces")
+    expect(campaign("life", "bad", "--acknowledged", "list"), 0, "still reproduces",
            "No new violations; 1 known violation not fixed, which can hide other bugs")
     expect(campaign("life", "good"), 0, "does not reproduce since")
     expect(campaign("life", "bad"), 1, "Regression log_matching-")
@@ -72,8 +75,7 @@ def report(store):
 
 
 def test_a_known_violation_that_ends_most_runs_must_be_fixed_first():
-    words = "--engines", "calm"
-    expect(campaign("most", "always", *words), 1)
+    words = "--engines", "calm", "--acknowledged", "list"
     advice = "Inconclusive: known violations ended 100 of 100 runs", "; fix log_matching-06c596c5 first"
     expect(campaign("most", "always", *words), 3, *advice)
     expect((0, report("most")), 0, *advice)
@@ -113,7 +115,7 @@ def test_a_bug_is_not_mended_by_states_that_differ():
         text = path.read_bytes() + b"fingerprints: [0]\n"
         path.unlink()
         store.add_exhibit(name, text, ".textproto")
-    expect(campaign("states", "bad"), 0, "still reproduces")
+    expect(campaign("states", "bad"), 1, "still reproduces")
 
 
 def test_a_bug_lives_through_kills_and_merges():
@@ -197,7 +199,7 @@ def test_signals_end_it_in_seconds_with_everything_kept():
         process.send_signal(number)
         said, _ = process.communicate(timeout=60)
         assert time.monotonic() - asked < 20
-        expect((process.returncode, said), 0, "INTERRUPTED: the campaign stop")
+        expect((process.returncode, said), 3, "INTERRUPTED: the campaign stop")
         assert report("asked").startswith("Inconclusive: the campaign did not finish (interrupted)")
     assert len(Store(FOLDER / "asked").runs()) == 3
 
@@ -212,8 +214,7 @@ def test_what_an_ended_campaign_had_no_time_for_is_done_by_the_next():
         process.communicate(timeout=60)
         (name, _), = store.falls().items()
         assert not list(store.path.glob("falls/*/*.story.txt"))
-        expect(campaign(store.path, "rare", runs=1), number == signal.SIGKILL,
-               "still reproduces", "minimizing 1 violation")
+        expect(campaign(store.path, "rare", runs=1), 1, "still reproduces", "minimizing 1 violation")
         shortest = store.exhibits(name)[0]
         assert shortest.name.startswith("00000002-"), shortest
         assert story_of(shortest).exists()
@@ -229,8 +230,7 @@ def test_two_campaigns_on_one_store_lose_nothing():
     both = [start("both", "bad", "--seed", "9") for _ in range(2)]
     for process in both:
         process.communicate(timeout=120)
-    # To the later one it is known, if the other has told it by then.
-    assert sorted(process.returncode for process in both) in ([0, 1], [1, 1])
+    assert [process.returncode for process in both] == [1, 1]
     store = Store(FOLDER / "both")
     fall, = store.falls().values()
     assert len(store.runs()) == len(fall["sightings"]) == 2, fall
@@ -320,8 +320,7 @@ def test_a_milestone_that_is_missed_and_an_engine_that_dies_are_said():
            "GOAL NOT REACHED: seen_never (in enough eligible runs")
     expect(campaign("deaths", "dies", seconds=4), 1,
            " failed: SIGABRT\n  terminate called: no entry 7")
-    # It is known now.
-    expect(campaign("deaths", "dies", seconds=4), 3, " failed: SIGABRT")
+    expect(campaign("deaths", "dies", seconds=4), 1, " failed: SIGABRT")
 
 
 def test_a_canary_that_is_not_found_is_an_error():
@@ -381,7 +380,7 @@ def test_bad_usage_is_one_line():
 
 def test_signals_before_and_after_the_slices_end_it_in_good_order():
     for command, number, code in (("minimize", signal.SIGTERM, 1),
-                                  ("replay", signal.SIGINT, 0)):
+                                  ("replay", signal.SIGINT, 3)):
         process = start("edges", f"slow-{command}")
         wait_for((FOLDER / f"slow-{command}.hangs").exists)
         process.send_signal(number)
@@ -397,7 +396,7 @@ def test_a_terminal_that_hangs_up_ends_it_in_good_order():
     os.close(ours)
     process.stdout.close()
     process.send_signal(signal.SIGHUP)
-    assert process.wait(timeout=120) == 0
+    assert process.wait(timeout=120) == 3
     run, = Store(FOLDER / "hung-up").runs().values()
     assert run["how"] == runs.INTERRUPTED, run
 
@@ -406,6 +405,7 @@ def main():
     global FOLDER
     with tempfile.TemporaryDirectory() as folder:
         FOLDER = pathlib.Path(folder)
+        (FOLDER / "list").write_text("log_matching-06c596c5\n")
         fake_raftproof.write(FOLDER / "good")
         fake_raftproof.write(FOLDER / "bad", bug="log_matching", every=8)
         fake_raftproof.write(FOLDER / "rare", bug="log_matching", every=10**9)

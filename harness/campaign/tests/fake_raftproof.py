@@ -4,6 +4,7 @@ a thousand runs take it a second.
 `write` makes a program. With a bug, one run in `every` falls, and the traces of
 this bug fall again; without it they are silent. One that stays ends only when it
 is asked to. One that `hangs` in a command makes the file PROGRAM.hangs there.
+One with a `workload` is the program of a state machine.
 """
 
 import pathlib
@@ -36,8 +37,9 @@ def dumps(value):
     return "null" if value is None else str(value).lower()
 
 BUG, EVERY, DIES, STAYS = {bug!r}, {every}, {dies}, {stays}
-SEARCH = {search!r}
+SEARCH, WORKLOAD = {search!r}, {workload!r}
 words = sys.argv[2:]
+OUTSIDE = ["reused ids"] * ("reuse_ids=on" in words)
 
 def option(name, default=None):
     return words[words.index(name) + 1] if name in words else default
@@ -91,7 +93,7 @@ def run():
             if not fell:
                 open(path, "w").write(trace(seed, 40 + drawn % 9))
                 fell.append(dict(violation(BUG), times=0, seed=seed, length=40,
-                                 outside_fault_model=[], trace=path, replays=True))
+                                 outside_fault_model=OUTSIDE, trace=path, replays=True))
             fell[0]["times"] += 1
             if "--until-violation" in words:
                 break
@@ -103,7 +105,7 @@ def run():
     while STAYS and "--for" in words and not stop:
         time.sleep(0.01)
     return dict(
-        runs=runs, actions=runs * 100, search=SEARCH, committed=7,
+        runs=runs, actions=runs * 100, search=SEARCH, committed=7, runs_outside_fault_model=runs * len(OUTSIDE),
         milestones=dict(elected=runs, seen_never=0),
         could_reach=dict(elected=dict(actions=runs * 100, enough=1000),
                          seen_never=dict(actions=runs * 100, enough={enough})),
@@ -114,7 +116,7 @@ if sys.argv[1] == {hangs!r}:
     open(sys.argv[0] + ".hangs", "w").close()
     time.sleep(100)
 if sys.argv[1] == "--version":
-    print("raftproof 0 of nothing")
+    print("raftproof 0 with " + WORKLOAD if WORKLOAD else "raftproof 0 of nothing")
     sys.exit(0)
 if sys.argv[1] == "explain":
     assert words == ["--json"], words
@@ -122,7 +124,8 @@ if sys.argv[1] == "explain":
                           program=dict(stop_signal="SIGTERM",
                                        options=dict(explore=["--from-runs"] * {explores},
                                                     rapidcheck=["--runs"])),
-                          invariants=[dict(name="soft")])))
+                          invariants=[dict(name="soft")],
+                          **dict(subject=WORKLOAD) if WORKLOAD else {{}})))
     sys.exit(0)
 if sys.argv[1] == "view":
     open(option("--html"), "w").write("a page")
@@ -148,11 +151,12 @@ print(dumps(commands[sys.argv[1]]()))
 
 
 def write(path, bug="", every=300, dies=False, stays=False, enough=10**9,
-          hangs="", explores=False):
+          hangs="", explores=False, workload=""):
     """Writes the program. Returns its path."""
     path = pathlib.Path(path)
     path.write_text(textwrap.dedent(PROGRAM).format(
         python=sys.executable, bug=bug, every=every, dies=dies,
-        stays=stays, enough=enough, hangs=hangs, explores=explores, search=SEARCH))
+        stays=stays, enough=enough, hangs=hangs, explores=explores, search=SEARCH,
+        workload=workload))
     path.chmod(0o755)
     return path

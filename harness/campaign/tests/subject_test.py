@@ -24,8 +24,8 @@ from harness.campaign import (
     falls,
     firsts,
     fix_search,
+    owner,
     records,
-    subject,
     subject_name,
 )
 from harness.campaign.commands import opening
@@ -96,7 +96,7 @@ class SubjectTest(CampaignCase):
         name, = store.falls()
         self.check_traces(store.exhibits(name), name.partition("-")[0])
         self.assertIn("still reproduces",
-                      self.campaign(0, *SUBJECT, *FIRST, "--runs", "1",
+                      self.campaign(1, *SUBJECT, *FIRST, "--runs", "1",
                                     "--without", "crash"))
 
         self.edit(RAFT, *FIX)
@@ -324,10 +324,10 @@ class SignatureTest(CampaignCase):
     def test_a_known_violation_hides_no_other_bug_of_its_invariant(self):
         self.edit(RAFT, *IDLE_ALONE)
         self.assertIn("1 new violation", self.search(1))
-        self.search(0, seed=2)
+        self.assertIn("Failed: 1 known violation\n", self.search(1, seed=2))
         self.edit(RAFT, *UNCOUNTED)
         self.assertIn("1 new violation", self.search(1, seed=3))
-        self.search(0, seed=4)
+        self.assertIn("Failed: 2 known violations\n", self.search(1, seed=4))
         self.assertEqual(self.states(), {IDLE: "known", GRANTED: "known"})
         command, = (row["command"] for row in self.report()["falls"]
                     if row["signature"] == GRANTED)
@@ -341,7 +341,7 @@ class SignatureTest(CampaignCase):
         output = self.search(1, nodes="2")
         self.assertIn("1 new violation", output)
         self.assertNotIn("regression", output)
-        self.search(0, nodes="2")
+        self.search(1, nodes="2")
         self.assertEqual(self.states(), {IDLE: "fixed", f"{IDLE} (2)": "known"})
         self.edit(RAFT, *IDLE_ALONE)
         self.assertIn("1 regression", self.search(1, nodes="3"))
@@ -358,7 +358,7 @@ class SignatureTest(CampaignCase):
         self.edit(RAFT, "        self.random =", f"        self.lucky = "
                   f"str(seed) in {started}\n        self.random =")
         subprocess.run(replay, cwd=self.work, check=True, capture_output=True)
-        self.assertIn("still reproduces", self.search(0, nodes="3"))
+        self.assertIn("still reproduces", self.search(1, nodes="3"))
 
     def store_of_040(self):
         """One record with the traces of two causes. Returns its name."""
@@ -367,7 +367,7 @@ class SignatureTest(CampaignCase):
         for nodes in "12":
             self.search(1, nodes=nodes, store="new")
         new, old = Store(self.work / "new"), Store(self.work / "store")
-        subject.claim(old, "tinyraft")
+        owner.claim(old, "tinyraft")
         name = falls.name_of("progress: no_leader")
         for new_name, record in new.falls().items():
             old.add_fall(dict(record, signature="progress: no_leader"))
@@ -379,7 +379,7 @@ class SignatureTest(CampaignCase):
         name = self.store_of_040()
         shutil.copytree(self.work / "store", self.work / "copy")
         for _ in range(2):
-            self.assertIn(f"{name} is now", self.search(0, nodes="3"))
+            self.assertIn(f"{name} is now", self.search(1, nodes="3"))
             self.assertEqual(self.states(), {IDLE: "known", GRANTED: "known"})
             self.assertEqual(sum(row["times"] for row in self.report()["falls"]),
                              3)
@@ -397,11 +397,11 @@ class SignatureTest(CampaignCase):
         for traces in new.exhibits(name), ():
             shutil.rmtree(self.work / "store", ignore_errors=True)
             old = Store(self.work / "store")
-            subject.claim(old, "tinyraft")
+            owner.claim(old, "tinyraft")
             old.add_fall(dict(record, signature=before))
             for path in traces:
                 old.copy_exhibit(falls.name_of(before), path, path.read_bytes())
-            self.search(0, nodes="1")
+            self.search(1, nodes="1")
             self.assertEqual(self.states(), {now: "known"})
         for line in before, falls.name_of(before):
             (self.work / "list").write_text(line)
@@ -464,7 +464,7 @@ class VersionTest(CampaignCase):
             program=PROGRAM, reply_timeout=None)
         with mock.patch.object(opening, "USUAL", usual):
             for _ in range(2):
-                store, _ = opening.open_store(options, said.append, read=True)
+                store, _ = opening.open_to_read(options, said.append)
         self.assertEqual((store.path.name, len(store.runs()), len(said)),
                          ("campaign-toy", 2, 2))
 

@@ -88,7 +88,7 @@ class VerdictsTest(unittest.TestCase):
         self.assertRegex(row["signature"], "^no_panic: crash: .* in Counter::Apply")
         self.assertEqual(row["state"], "new")
         self.assertIn("Counter::Apply", row["story"])
-        self.assertIn("still reproduces", self.campaign([3], *QUICK))
+        self.assertIn("still reproduces", self.campaign([1], *QUICK))
         self.build("restore")
         self.campaign([1], *QUICK)
         self.assertEqual(self.state("Counter::Restore"), "new")
@@ -137,9 +137,11 @@ class VerdictsTest(unittest.TestCase):
         record["sightings"]["a"] = falls.sighting(
             1, "node", 1, {"sum": "", "commit": ""}, "", "Apply throws on node 3")
         Store(self.store).add_fall(dict(record, told={"a": 1}))
-        for faults, code in ("rejects", 1), ("early", 3):
-            self.build(faults)
-            self.campaign([code], *QUICK)
+        self.build("rejects")
+        self.assertIn("Failed: 1 new violation;", self.campaign([1], *QUICK))
+        self.build("early")
+        self.campaign([1], *QUICK)
+        self.assertEqual(self.state("exception in Apply"), "known")
 
     def test_a_signature_whose_stored_traces_pass_is_new(self):
         self.build("late")
@@ -192,10 +194,12 @@ class VerdictsTest(unittest.TestCase):
     def test_a_known_violation_of_the_calls_alone_gives_no_pass(self):
         self.build("slow,wrong")
         self.campaign([1], *FIRST)
-        self.assertRegex(self.campaign([3], *CUT_SHORT), "no engine applied an action.*1 known violation")
+        (self.work / "list").write_text(self.report()["falls"][0]["name"])
+        self.assertRegex(self.campaign([3], *CUT_SHORT, "--acknowledged=list"),
+                         "no engine applied an action.*1 known violation")
 
     def test_a_setting_that_only_some_engines_can_use_is_an_omission(self):
-        left_out = goals.LeftOut([{"backends": {}, "engines": {}, "ineffective": {
+        left_out = goals.LeftOut([{"backends": {}, "engines": {}, "cut_short": [], "offered": [], "ineffective": {
             "node": {}, "node_fuzz": {"nodes=5": "why"}}}])
         self.assertEqual(left_out.ineffective(), {})
         self.assertEqual(left_out.facts()["unused_settings"], ["nodes=5 (node_fuzz)"])
@@ -235,7 +239,7 @@ class VerdictsTest(unittest.TestCase):
             shutil.rmtree(self.store)
             shutil.copytree(self.work / "stale", self.store)
             self.build(faults)
-            code = 3 if (faults, more) == ("late,", ()) else 0
+            code = int(state == "known")
             self.assertIn("actions do not apply", self.campaign([code], *QUICK, *more))
             self.assertEqual(self.state(LATE), state)
 
@@ -248,12 +252,12 @@ class VerdictsTest(unittest.TestCase):
         self.assertIn("1 known violation", self.campaign([1], *words, "--seed=2"))
         (row,) = self.report()["falls"]
         self.assertEqual((row["state"], row["red"]), ("known", True))
-        self.campaign([0], *FIRST)
+        self.campaign([1], *FIRST)
         for code, line in ((0, row["name"]), (0, row["signature"]), (1, f"# {row['name']}"),
                            (0, f"{row['name']}  # Later.")):
             (self.work / "list").write_text(f"# Why.\r\n{line}\r\n")
             printed = self.campaign([code], *words)
-            self.assertEqual(printed.count(f"not acknowledged: fix {row['name']}"), code)
+            self.assertEqual(printed.count(f"add this line to {self.work}/list:\n    {row['name']}\n"), code)
             self.assertEqual(self.report()["verdict"], ("green", "red")[code])
         self.build("none")
         self.campaign([0], *words)
@@ -292,7 +296,9 @@ case "$*" in *--minimize-for*) echo '{"actions": 7}' ;; minimize*) exec sleep 60
     def test_a_damaged_file_gives_no_pass(self):
         self.build("early")
         self.campaign([1], *QUICK)
-        self.campaign([0], *FIRST, "--seed=2")
+        (self.work / "list").write_text(self.report()["falls"][0]["name"])
+        listed = *FIRST, "--acknowledged=list"
+        self.campaign([0], *listed, "--seed=2")
         self.assertEqual(self.report()["verdict"], "green")
         whole = self.store.rename(self.work / "whole")
         files = {path.parent: path for path in whole.glob("[fgr]*/**/*.*")}.values()
@@ -300,11 +306,11 @@ case "$*" in *--minimize-for*) echo '{"actions": 7}' ;; minimize*) exec sleep 60
             with self.subTest(path):
                 data = path.read_bytes()
                 path.write_bytes((b"", b"\xff" + data, b"[" * 10**5, data[:-9])[number % 4])
-                for words in ("report",), FIRST, ("merge", "whole"):
+                for words in ("report",), listed, ("merge", "whole"):
                     shutil.rmtree(self.store, ignore_errors=True)
                     if words[0] != "merge":
                         shutil.copytree(whole, self.store)
-                    self.campaign([1, 3] if words is FIRST else [0], *words)
+                    self.campaign([3] if words is listed else [0], *words)
                     self.assertNotEqual(self.report()["verdict"], "green", words)
                 path.write_bytes(data)
 
