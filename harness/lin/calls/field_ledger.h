@@ -57,6 +57,12 @@ struct FieldUse {
   // Of a success flag: its bit in Call::flags, and the functions that set it.
   uint8_t flag_bit = 0;
   unsigned set_on = 0;
+  // The strongest sign that it changes what an update does (modifiers.h), and
+  // the message for that update.
+  enum class Modifier : uint8_t { kNone, kWord, kOption, kCertain };
+  Modifier modifier = Modifier::kNone;
+  std::string modifier_refusal = {};
+  bool is_on_reads = false;
 
   // `completed` is BitOf the function of a completed operation, or else 0.
   void Count(const Datum& datum, const lin::Values& known, unsigned completed,

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "harness/lin/calls/modifiers.h"
 #include "harness/lin/calls/outcomes.h"
 #include "harness/lin/formats/collections.h"
 #include "harness/lin/formats/unicode.h"
@@ -397,6 +398,13 @@ void RecordFields::Close(Call* call, bool is_response) {
     if (use.meaning.is_success && is_complete) {
       const auto truth = TruthOf(SpellingOf(slot.datum, log_.values));
       if (truth) MarkFlag(slot, *truth, *call);
+    }
+    if (const bool is_update = !Asks(*function);
+        (is_update ? use.modifier != FieldUse::Modifier::kCertain
+                   : !use.is_on_reads) &&
+        !IsBlank(slot.datum) &&
+        NoteModifier(SpellingOf(slot.datum, log_.values), is_update, use)) {
+      use.modifier_refusal = Refusal(slot, *call);
     }
     bool refuses = false;
     if (Asks(*function)) {

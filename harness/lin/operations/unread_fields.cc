@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/lin/calls/modifiers.h"
 #include "harness/lin/calls/outcomes.h"
 #include "harness/lin/formats/unicode.h"
 #include "harness/lin/operations/results.h"
@@ -27,6 +28,8 @@ class FieldJudge {
                      !(log.IsEmpty(call.result) && log.IsEmpty(call.argument)));
     }
   }
+
+  bool has_reads() const { return RowsOf(kAsk) != 0; }
 
   bool IsHarmlessConstant(const FieldUse& use) const {
     const Role role = use.meaning.role;
@@ -256,7 +259,16 @@ void JudgeUnreadFields(CallLog& log) {
     if (use.refusal.empty() && use.successes < log.completed_updates) {
       use.refusal = use.status_refusal;
     }
-    if (judge.IsHarmlessConstant(use)) {
+    const bool is_harmless = judge.IsHarmlessConstant(use);
+    if ((is_harmless || use.refusal.empty()) &&
+        IsModifier(use, judge.has_reads())) {
+      use.refusal = fmt::format(
+          "{} it may be an option of the request, which no model has. If it "
+          "changes nothing, pass {}",
+          use.modifier_refusal, OptionWith("--ignore-fields", use.name));
+      continue;
+    }
+    if (is_harmless) {
       use.refusal.clear();
       use.unread_on = 0;
       continue;

@@ -122,6 +122,19 @@ class LinColumnsTest(unittest.TestCase):
                 self.expect(1, *shlex.split(advice[1]))
         self.assertGreater(advised, len(SEEDS) / 2)
 
+    def test_an_option_of_updates_is_refused_and_an_ordinary_extra_is_not(self):
+        options = [("mode", "NX"), ("flags", "xx"), ("ttl", 5), ("expires_in", 30), ("overwrite", False),
+                   ("ifAbsent", True), ("qzv", "if-not-exists"), ("strategy", "merge"), ("opts", 2)]
+        extras = [("mode", "default"), ("ttl", 0), ("overwrite", True), ("consistency", "quorum"),
+                  ("node", "nx"), ("size", 12), ("comment", "again"), ("leader", "east")]
+        for seed, (name, value) in enumerate((options + extras) * 4):
+            write(seed, [{"op": "put", "value": 1, name: value}, {"op": "get", "output": 1},
+                         {"op": "put", "value": 2, name: value}, {"op": "get", "output": 2}], self.file)
+            with self.subTest(name=name, value=value):
+                if (name, value) in options:
+                    self.assertIn(f"--ignore-fields {name}", self.expect(2))
+                self.expect(0, *["--ignore-fields", name] * ((name, value) in options))
+
     def record(self, *rows):
         self.file.write_text("\n".join(
             json.dumps({"call": 2 * i, "end": 2 * i + 1, **row}) for i, row in enumerate(rows)))
