@@ -300,8 +300,9 @@ TIERS = {"nightly": {
     "control": Part(once("ci/subject_control", "--seed", str(int(time.time()))),
                     "this library and its mutants through the subject protocol"),
     "mutants": Part(
-        lambda _: each(*(("ci/hunt", "--random", "100", path) for path in (
-            "raft/core", "raft/durable", "raft/cluster/node"))),
+        # 3 standard errors below the lower bounds of docs/benchmarks.md.
+        lambda _: each(*(("ci/hunt", "--random", "100", "--floor", floor, path) for path, floor in (
+            ("raft/core", "50"), ("raft/durable", "42"), ("raft/cluster/node", "35")))),
         "100 random mutants of each of 3 modules, from a fresh seed", limit=LONG,
         output="out/hunt/random"),
     "bugs": Part(once("ci/chaos", "--bugs", "all"), "chaos tests on mutants",

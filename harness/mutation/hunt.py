@@ -23,8 +23,8 @@ their shares. Mutants of the transport and the server, and those with the line
 With --random, all mutants share one build, and meet all engines. Each has a
 brief trial alone. The survivors then search in groups, each for --for (30s) or
 --actions, and last meet the unit tests of their module. Survivors are listed
-and saved as patches in out/hunt/random/. They do not affect the exit code,
-because some are equivalent to the original.
+and saved as patches in out/hunt/random/. Some are equivalent to the original,
+so they affect the exit code only through --floor.
 
 Runs, actions and seconds are medians until the first violation; `>N` means not
 found within N. The trace column shows the length before and after minimization.
@@ -222,6 +222,9 @@ def parse_options():
     parser.add_argument("--same-as", metavar="FILE",
                         help="with --random: take the mutants from an earlier "
                              "--json,\nas far as their lines still exist")
+    parser.add_argument("--floor", type=int, default=0, metavar="PERCENT",
+                        help="with --random: fail if the engines detect a\n"
+                             "smaller share of the mutants")
     parser.add_argument("--no-tests", action="store_true",
                         help="with --random: run only the engines")
     parser.add_argument("--relink", action="store_true",
@@ -272,7 +275,7 @@ def parse_options():
     if options.random and (options.all or options.full or options.new or
                            options.store or options.keep or options.seeds):
         parser.error("--random works only with --seed, --same-as, --engines, "
-                     "--no-tests, --actions, --for and --json")
+                     "--no-tests, --floor, --actions, --for and --json")
     if options.same_as and (options.name or options.seed is not None):
         parser.error("--same-as selects the mutants; omit the paths and --seed")
     if options.seed is None:

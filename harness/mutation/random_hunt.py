@@ -182,6 +182,10 @@ def score(options: argparse.Namespace, drawn: sample.Sample, programs: stages.Pr
     except (KeyboardInterrupt, Failed) as error:
         problems.append(str(error) or "interrupted")
         results = {name: result for name, result in results.items() if name not in staged.left}
+    detected = sum(result.outcome == CAMPAIGN for result in results.values())
+    if 100 * detected < options.floor * len(drawn.mutants):
+        problems.append(f"the engines detected {detected} of {len(drawn.mutants)} mutants, "
+                        f"less than the floor of {options.floor}%")
     searched = round(cpu_seconds() - began)
     say(f"the searches took {searched} CPU s; {len(staged.alone)} mutants silenced a goal and ran alone")
     print(summary(list(results.values()), drawn.skipped, options.seed), *problems, sep="\n")
