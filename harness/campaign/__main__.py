@@ -30,8 +30,8 @@ Modes (each has its own --help):
     report    write the report as HTML, Markdown, JSON, JUnit XML and SARIF
     trace     replay, minimize or bisect a violation, or make it a test
 
-These need a checkout of the source code: pr, coverage, canary, fuzz targets,
-trace --bisect and trace --promote."""
+These need a checkout of the source code: coverage, canary, fuzz targets and
+trace --promote."""
 MODES = {"batch": "batch_mode",
          **{mode: f"commands.{mode}_command" for mode in (
              "pr", "coverage", "canary", "prune", "merge", "report", "trace")}}

@@ -14,12 +14,21 @@ _TEST_ATTRIBUTES = ["args", "env", "env_inherit", "flaky", "local", "shard_count
 def _label(name):
     return Label("//harness/node_sim:" + name)
 
-def raft_simulation(name, srcs, deps = [], runs = 200, size = "medium", rapidcheck = False, sanitizers = [], **kwargs):
+def _trace_arguments(traces):
+    """A new trace belongs beside the first one, or else in the package's traces/."""
+    is_file = traces and type(traces[0]) == "string" and not traces[0].startswith((":", "//", "@"))
+    folder = traces[0].rpartition("/")[0] if is_file else "traces"
+    keep_in = "/".join([part for part in (native.package_name(), folder) if part]) or "."
+    listed = ["--traces"] + ["$(rootpaths %s)" % trace for trace in traces] if traces else []
+    return listed + ["--keep-in='%s'" % keep_in]
+
+def raft_simulation(name, srcs, deps = [], runs = 200, size = "medium", rapidcheck = False, sanitizers = [], traces = [], **kwargs):
     """Declares three targets for the workload of harness::SimulatedWorkload.
 
     NAME is a program with the commands run, explore, replay, minimize and view.
-    NAME_test runs `runs` simulations. NAME_fuzz is a libFuzzer target, which
-    needs clang and takes its coverage from `srcs` and the coverage goals.
+    NAME_test replays `traces`, and runs `runs` simulations. NAME_fuzz is a
+    libFuzzer target, which needs clang and takes its coverage from `srcs` and
+    the coverage goals.
 
     Args:
       name: the name of the program.
@@ -30,12 +39,14 @@ def raft_simulation(name, srcs, deps = [], runs = 200, size = "medium", rapidche
       rapidcheck: adds that command to the program, which then needs RapidCheck.
       sanitizers: such as ["address", "undefined"]. They check `srcs` in all
         three targets, but not the simulator.
+      traces: regression traces, each of which must pass.
       **kwargs: attributes of the test, such as `timeout`, `shard_count`, `args`
         and `env`, or else of all targets, such as `visibility` and `data`.
     """
     tags = kwargs.pop("tags", [])
     of_test = {key: kwargs.pop(key) for key in _TEST_ATTRIBUTES if key in kwargs}
-    of_test["args"] = [str(runs)] + of_test.get("args", [])
+    of_test["args"] = [str(runs)] + _trace_arguments(traces) + of_test.get("args", [])
+    of_test["data"] = kwargs.get("data", []) + traces
     sanitize = ["-fsanitize=" + ",".join(sanitizers)] if sanitizers else []
     if sanitizers:
         # The C driver, with which Bazel links, lacks the runtime of the vptr check.

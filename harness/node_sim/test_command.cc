@@ -9,11 +9,13 @@
 #include <filesystem>
 #include <fstream>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "harness/flags/called.h"
 #include "harness/flags/help.h"
 #include "harness/flags/units.h"
+#include "harness/node_sim/kept_traces.h"
 #include "harness/node_sim/simulation.h"
 
 namespace harness {
@@ -82,6 +84,22 @@ void AddTestOptions(CLI::App& app, SimulationOptions& options) {
       ->transform(Time());
 }
 
+// The shards share the traces.
+bool TracesPass(const Workload& workload,
+                const std::vector<std::string>& traces) {
+  const uint64_t shards =
+      std::max<uint64_t>(NumberInEnvironment("TEST_TOTAL_SHARDS"), 1);
+  bool passed = true;
+  for (size_t i = NumberInEnvironment("TEST_SHARD_INDEX"); i < traces.size();
+       i += shards) {
+    fmt::print(stderr, "Replaying {}\n", traces[i]);
+    const bool passes = static_cast<bool>(ReplayTrace(workload, traces[i]));
+    fmt::print(stderr, "{}: {}\n", traces[i], passes ? "passed" : "FAILED");
+    passed &= passes;
+  }
+  return passed;
+}
+
 }  // namespace
 
 int SimulationTestMain(const Workload& workload, int argc, char** argv) {
@@ -90,6 +108,14 @@ int SimulationTestMain(const Workload& workload, int argc, char** argv) {
   app.footer("Exit codes: 0 passed, 1 failed, 2 invalid usage.");
   SimulationOptions options;
   AddTestOptions(app, options);
+  std::vector<std::string> paths;
+  std::string keep_in;
+  app.add_option("--traces", paths,
+                 "replay these traces first, or those below these folders");
+  app.add_option("--keep-in", keep_in,
+                 "the folder that the command for keeping a trace names "
+                 "(default: the first folder of --traces, or `traces`)")
+      ->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {
@@ -97,11 +123,28 @@ int SimulationTestMain(const Workload& workload, int argc, char** argv) {
     fmt::print(stderr, "{}: {}; see --help\n", Called(), error.what());
     return 2;
   }
+  const auto traces = TracesIn(paths);
+  if (!traces) {
+    fmt::print(stderr, "{}: {}\n", Called(), traces.error().Text());
+    return 2;
+  }
+  if (keep_in.empty()) {
+    const bool has_folder =
+        !paths.empty() && std::filesystem::is_directory(paths.front());
+    keep_in = has_folder ? paths.front() : "traces";
+  }
   TakeShard(options);
   const std::filesystem::path running = CreatePrematureExitFile();
-  const bool passed = static_cast<bool>(Simulate(workload, options));
+  SimulationResult result;
+  if (TracesPass(workload, *traces)) result = Simulate(workload, options);
+  if (!result.trace_path.empty()) {
+    fmt::print(stderr,
+               "To keep this trace as a regression test, run the next line, "
+               "and list it in `traces` or --traces:\n  {}\n",
+               KeepCommand(result.trace_path, keep_in, *traces));
+  }
   if (!running.empty()) std::remove(running.c_str());
-  return passed ? 0 : 1;
+  return result ? 0 : 1;
 }
 
 }  // namespace harness

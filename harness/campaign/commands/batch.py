@@ -116,8 +116,6 @@ def campaign(parser, words, mode, pick, judge=None):
     options.flags, options.rest, options.mode = flags, rest, mode
     progress = Progress()
     try:
-        if options.subject is not None and mode != "batch":
-            raise Refused("only the mode `batch` takes --subject")
         choose.announce_build(options, progress.say)
         store, program = open_for_campaign(options, progress.say)
         if options.seconds >= choose.LONG_SECONDS:

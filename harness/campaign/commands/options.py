@@ -60,6 +60,12 @@ def add_program(parser, of="raftproof"):
                         help=f"use this build of {of} instead of the default")
 
 
+def add_build(parser):
+    parser.add_argument("--build", metavar="COMMAND",
+                        help="the shell command that builds --program or --subject; it "
+                        "runs in a copy of your repository at each commit")
+
+
 def add_minimize_for(parser):
     parser.add_argument("--minimize-for", type=units.seconds, metavar="TIME",
                         help="time limit for minimizing one violation of the "

@@ -1,19 +1,20 @@
 """The mode `pr`: ten minutes for a change, spent where it is."""
 
+import functools
+import pathlib
 import re
 import subprocess
 
 from harness.campaign import bisect, called, coverage, frequency
 from harness.campaign.bisect import git
-from harness.campaign.build import RAFTPROOF, SERVER_SIMULATION
+from harness.campaign.build import RAFTPROOF, SERVER_SIMULATION, require_checkout
 from harness.campaign.commands import batch
-from harness.campaign.commands.options import parser_of_campaigns
+from harness.campaign.commands.options import add_build, parser_of_campaigns
 from harness.campaign.engines import choose, table
 from harness.campaign.fixes import Status
 from harness.campaign.program import needs_servers
 from harness.campaign.store import Refused
 from harness.campaign.wording import count
-from harness.support.installation import HAS_CHECKOUT, needs_checkout
 
 SECONDS = 600
 DESCRIPTION = """\
@@ -25,7 +26,10 @@ least a quarter of the time.
 A violation that occurs with the change fails the campaign unless it is
 acknowledged or reproduces on the merge base. Those fail it if the change has
 them more often than the merge base, in equally many runs (p < 0.01). The merge
-base is built only for these checks."""
+base is built only for these checks.
+
+For a state machine or a subject, name the earlier version with --base-program or
+--base-subject, or pass --build to have the merge base of your repository built."""
 HUNK = re.compile(r"^@@ -\S+ \+(\d+)(?:,(\d+))? @@")
 
 
@@ -42,19 +46,36 @@ def changed_lines(diff):
     return found
 
 
-def merge_base(base):
+def merge_base(options):
     """Raises Refused if there is none."""
     try:
-        return git("merge-base", base, "HEAD")
+        return git("merge-base", options.base, "HEAD", cwd=bisect.repository_of(options))
     except subprocess.CalledProcessError as failed:
-        raise Refused(f"--base {base}: {failed.stderr.strip()}")
+        raise Refused(f"--base {options.base}: {failed.stderr.strip()}")
+
+
+def base_of(options):
+    """The commit to compare with, and the tree that has its program. Raises Refused or OSError."""
+    if (options.base_subject is None) != (options.subject is None) and not options.build:
+        raise Refused("--subject needs --base-subject or --build, and --base-subject needs --subject")
+    if options.build and (options.base_program or options.base_subject or not (options.program or options.subject)):
+        raise Refused("--build needs --program or --subject, and no other base")
+    if options.base_program or options.base_subject:
+        return "", bisect.GivenBase(options)
+    if not options.build:
+        require_checkout("this mode without --base-program, --base-subject or --build")
+    return merge_base(options), bisect.tree_for(options)
 
 
 def pick(store, program, options, run_options, say):
     """Engines that reach the change come first."""
-    changed = changed_lines(git("diff", "-U0", merge_base(options.base)))
-    record = store.coverage()
     engines = choose.choose(store, program, options, run_options, say)
+    if options.base_program or options.build:
+        return engines
+    if program.machine:
+        raise Refused("a state machine needs --base-program or --build")
+    changed = changed_lines(git("diff", "-U0", merge_base(options)))
+    record = store.coverage()
     if record is None:
         say(f"the store has no coverage data (run `{called.CAMPAIGN} "
             "coverage`), so all engines share the time")
@@ -75,27 +96,23 @@ def pick(store, program, options, run_options, say):
     return engines
 
 
-def not_on_the_base(store, base, red, say):
+def not_on_the_base(store, tree, commit, red, say):
     """Leaves out the violations that the merge base has, too."""
     shown = {name: store.exhibits(name)[0] for name in red
              if store.exhibits(name)}
-    if not shown:
-        return red
-    say("building the merge base ...")
-    commit, old = merge_base(base), []
-    with bisect.Tree() as tree:
-        for name, path in shown.items():
-            try:
-                if bisect.falls_at(tree, commit, red[name], path):
-                    old.append(name)
-                    say(f"{name}: also reproduces on the merge base")
-            except bisect.Unbuilt as unbuilt:
-                say(f"{name} counts as new because it cannot be checked "
-                    f"on the merge base: {unbuilt}")
+    old = []
+    for name, path in shown.items():
+        try:
+            if bisect.falls_at(tree, commit, red[name], path):
+                old.append(name)
+                say(f"{name}: also reproduces on the merge base")
+        except bisect.Unbuilt as unbuilt:
+            say(f"{name} counts as new because it cannot be checked "
+                f"on the merge base: {unbuilt}")
     return {name: row for name, row in red.items() if name not in old}
 
 
-def worsened(store, program, options, campaign, red):
+def worsened(store, tree, commit, program, options, campaign, red):
     """The other violations that the campaign saw and the change has more often."""
     say, stored = campaign.watch.say, store.falls()
     given = ["--seed", str(campaign.plan.start), *options.rest]
@@ -104,25 +121,27 @@ def worsened(store, program, options, campaign, red):
              and name not in red and record["kind"] == "schedule"}
     if not known:
         return {}
-    say("comparing known violations with the merge base ...")
-    with bisect.Tree() as tree:
-        try:
-            base = bisect.program_at(tree, merge_base(options.base), RAFTPROOF)
-            if any(needs_servers(word) for words in known.values() for word in words):
-                tree.built(merge_base(options.base), SERVER_SIMULATION)
-        except bisect.Unbuilt as unbuilt:
-            say(f"their frequencies are not compared: {unbuilt}")
-            return {}
-        return {name: stored[name] for name in frequency.more_frequent(
-            base, program, known, options.seconds / 10, say)}
+    try:
+        base = bisect.program_at(tree, commit, RAFTPROOF)
+        if any(needs_servers(word) for words in known.values() for word in words):
+            bisect.program_at(tree, commit, SERVER_SIMULATION)
+    except bisect.Unbuilt as unbuilt:
+        say(f"their frequencies are not compared: {unbuilt}")
+        return {}
+    return {name: stored[name] for name in frequency.more_frequent(
+        base, program, known, options.seconds / 10, say)}
 
 
-def judge(store, program, options, campaign, statuses, red):
+def judge(commit, tree, store, program, options, campaign, statuses, red):
     """The violations that the change has brought, or made more frequent."""
-    red = not_on_the_base(store, options.base, {
-        name: record for name, record in red.items()
-        if name in campaign.fallen or statuses.get(name) is Status.FAILS}, campaign.watch.say)
-    return red | worsened(store, program, options, campaign, red)
+    red = {name: record for name, record in red.items()
+           if name in campaign.fallen or statuses.get(name) is Status.FAILS}
+    if not red and not campaign.fallen:
+        return {}
+    campaign.watch.say("comparing with the merge base ...")
+    with tree:
+        red = not_on_the_base(store, tree, commit, red, campaign.watch.say)
+        return red | worsened(store, tree, commit, program, options, campaign, red)
 
 
 def main(words, _):
@@ -131,8 +150,15 @@ def main(words, _):
     parser.add_argument("--base", default="origin/main", metavar="REF",
                         help="the branch that the change will be merged into "
                         "(default: origin/main)")
+    parser.add_argument("--base-program", type=pathlib.Path, metavar="FILE",
+                        help="the --program before the change")
+    parser.add_argument("--base-subject", metavar="COMMAND",
+                        help="the --subject before the change")
+    add_build(parser)
     parser.set_defaults(seconds=SECONDS)
     options, _ = parser.parse_known_args(batch.split(words)[0])
-    if not HAS_CHECKOUT:
-        parser.exit(2, f"{parser.prog}: {needs_checkout('this mode')}\n")
-    return batch.campaign(parser, words, "pr", pick, judge)
+    try:
+        base = base_of(options)
+    except (Refused, OSError) as refused:
+        parser.exit(2, f"{parser.prog}: {refused}\n")
+    return batch.campaign(parser, words, "pr", pick, functools.partial(judge, *base))

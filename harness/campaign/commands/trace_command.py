@@ -10,8 +10,8 @@ from harness.campaign import (attempts, bisect, called, failure, falls, finish,
                               owner, promote, subject)
 from harness.campaign.build import built_program, require_checkout
 from harness.campaign.commands.opening import open_to_read
-from harness.campaign.commands.options import (add_minimize_for, add_program,
-                                               add_store)
+from harness.campaign.commands.options import (add_build, add_minimize_for,
+                                               add_program, add_store)
 from harness.campaign.engines import targets
 from harness.campaign.engines.fuzzers import Fuzzer
 from harness.campaign.program import Program
@@ -108,12 +108,13 @@ def blame(commits, falls_at):
 
 def bisect_it(record, path, options):
     """Raises Refused."""
-    commits = bisect.commits_between(options.good, options.bad)
+    repository = bisect.repository_of(options)
+    commits = bisect.commits_between(options.good, options.bad, repository)
     if not commits:
         raise Refused(f"{options.bad} has no commits after {options.good}")
-    with bisect.Tree() as tree:
+    with bisect.tree_for(options) as tree:
         return blame(
-            [bisect.git("rev-parse", options.good), *commits],
+            [bisect.git("rev-parse", f"{options.good}^{{commit}}", cwd=repository), *commits],
             lambda commit: bisect.falls_at(tree, commit, record, path))
 
 
@@ -135,6 +136,7 @@ def parse_options(words):
     parser.add_argument("--bisect", dest="good", metavar="COMMIT",
                         help="find the commit that introduced the violation, "
                         "given an earlier good commit")
+    add_build(parser)
     parser.add_argument("--bad", default="HEAD", metavar="COMMIT",
                         help="a bad commit, for --bisect (default: HEAD)")
     parser.add_argument("--promote", action="store_true",
@@ -146,12 +148,16 @@ def parse_options(words):
 
 
 def work(options):
-    if options.good or options.promote:
-        require_checkout("--promote" if options.promote else "--bisect")
+    if options.build and not (options.good and (options.program or options.subject)):
+        raise Refused("--build needs --bisect, and the --program or --subject that it builds")
+    if options.promote or (options.good and not options.build):
+        require_checkout("--promote" if options.promote else "--bisect without --build")
     store, tool = open_to_read(options, print)
-    if store.subject() and (options.good or options.promote):
-        raise Refused("--bisect and --promote are for Raftproof's own library, "
-                      f"not for {owner.describe(store.subject())}")
+    if (tested := (store.subject(), owner.machine_of(store.path))) != (None, None):
+        if options.promote:
+            raise Refused(f"--promote is for Raftproof's own library, not for {owner.describe(*tested)}")
+        if options.good and not options.build:
+            raise Refused(f"--bisect needs --build for {owner.describe(*tested)}")
     name, record = find(store, options.name)
     tell(store, name, record)
     if not store.exhibits(name):

@@ -14,6 +14,7 @@ from harness.campaign import bisect, coverage, falls
 from harness.campaign.commands import (batch, coverage_command, options,
                                        pr_command)
 from harness.campaign.engines import choose, engine, targets
+from harness.campaign.program import Program
 from harness.campaign.report import overview
 from harness.campaign.store import Store
 from harness.campaign.tests import fake_fuzzer, fake_raftproof
@@ -127,11 +128,8 @@ class Tree:
     def __init__(self, programs):
         self.programs = programs
 
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *_):
-        pass
+    def program(self, commit, label):
+        return Program(self.built(commit, label))
 
     def built(self, commit, label, *options):
         if label not in self.programs:
@@ -160,9 +158,7 @@ def test_what_falls_on_the_merge_base_too_does_not_count(folder):
                                                     bug="log_matching"),
         "//raft/wire:wire_fuzz": fake_fuzzer.write(folder / "wire", bad=True)})
     said = []
-    with mock.patch.object(bisect, "Tree", lambda: tree), mock.patch.object(
-            pr_command, "merge_base", lambda _: "c1"):
-        left = pr_command.not_on_the_base(store, "main", red, said.append)
+    left = pr_command.not_on_the_base(store, tree, "c1", red, said.append)
     assert list(left) == ["fresh", "mended", "unbuilt", "nothing"], said
     assert ("unbuilt counts as new because it cannot be checked on the merge "
             "base: c1") in said

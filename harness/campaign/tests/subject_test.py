@@ -301,7 +301,7 @@ class SubjectTest(CampaignCase):
                 ((*SUBJECT, "--ignore", "nothing"), "nothing"),
                 ((*SUBJECT, "--transcript", "t"), "--transcript"),
                 ((*SUBJECT, "--slurm", "2"), "does not take --subject"),
-                (("pr", *SUBJECT), "only the mode `batch`"),
+                (("pr", *SUBJECT), "needs --base-subject or --build"),
                 (("--minimize-for", "1s"), "needs --subject")):
             with self.subTest(words):
                 self.assertIn(error, self.campaign(2, *words))

@@ -3,7 +3,6 @@
     verdicts_test.py FAULTY_COUNTER [UNITTEST ARGUMENT...]
 """
 
-import contextlib
 import html
 import json
 import os
@@ -18,7 +17,7 @@ import time
 import unittest
 from unittest import mock
 
-from harness.campaign import bisect, falls, frequency, goals, slices
+from harness.campaign import falls, frequency, goals, slices
 from harness.campaign.commands import pr_command
 from harness.campaign.engines.engine import Budget
 from harness.campaign.engines.strategies import NodeStrategy
@@ -318,12 +317,10 @@ case "$*" in *--minimize-for*) echo '{"actions": 7}' ;; minimize*) exec sleep 60
         change = self.build("early")
         self.campaign([1], *QUICK)
         for code, faults in (3, "early"), (1, "none"):
-            tree = mock.Mock(built=lambda *_, faults=faults: self.build(faults, "base"))
-            with (mock.patch.object(bisect, "Tree", return_value=contextlib.nullcontext(tree)),
-                  mock.patch.object(pr_command, "git", return_value=""),
-                  mock.patch.object(frequency, "RUNS_MAX", 30), mock.patch.dict(os.environ)):
+            with mock.patch.object(frequency, "RUNS_MAX", 30), mock.patch.dict(os.environ):
                 self.assertEqual(code, pr_command.main(
-                    [*QUICK, f"--program={change}", f"--store={self.store}"], ""))
+                    [*QUICK, f"--program={change}", f"--store={self.store}",
+                     f"--base-program={self.build(faults, 'base')}"], ""))
 
     def test_the_p_value_is_that_of_fishers_exact_test(self):
         self.assertAlmostEqual(frequency.p_value(1, 3, 4), 17 / 70)
