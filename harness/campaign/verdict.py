@@ -21,6 +21,7 @@ from harness.campaign import (
     runs,
     wording,
 )
+from harness.campaign.engines.engine import UNDECIDED
 from harness.campaign.store import Store
 
 Record = Mapping[str, Any]
@@ -149,6 +150,10 @@ def defects_of(last: list[Record]) -> Iterator[str]:
         yield f"an engine failed: {', '.join(sorted(died))}"
     yield from sorted({f"engine {name}: {why}" for run in last
                        for name, why in run["inconclusive"].items() if name not in died})
+    undecided, histories = sum(run["undecided"] for run in last), sum(runs.total(run, "histories") for run in last)
+    # Releases before 0.8.0 counted only the undecided ones.
+    if 2 * undecided > histories > 0:
+        yield f"{UNDECIDED}: {undecided:,} of {histories:,}"
     left_out = goals.LeftOut(last)
     if never := sorted({gap.goal for gap in left_out.required()}):
         yield (f"{wording.count(len(never), 'required coverage goal')} "

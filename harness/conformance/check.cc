@@ -16,6 +16,9 @@ void RunCheck(std::string_view claim, const std::function<void()>& check,
   try {
     check();
     fmt::print(stderr, "ok\n");
+  } catch (const Inconclusive& reason) {
+    result.inconclusive.push_back(fmt::format("{}: {}", claim, reason.what()));
+    fmt::print(stderr, "INCONCLUSIVE\n  {}\n", reason.what());
   } catch (const NotChecked& reason) {
     result.not_checked.push_back(fmt::format("{}: {}", claim, reason.what()));
     fmt::print(stderr, "NOT CHECKED\n  {}\n", reason.what());

@@ -22,6 +22,11 @@ struct NotChecked : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+// Thrown by a check that applies, but cannot run on this machine.
+struct Inconclusive : NotChecked {
+  using NotChecked::NotChecked;
+};
+
 void RunCheck(std::string_view claim, const std::function<void()>& check,
               ConformanceResult& result);
 

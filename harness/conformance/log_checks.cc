@@ -88,12 +88,11 @@ void KillInFolder(LogRun& run) {
 // The page cache does not show what an earlier fsync wrote to a dirty page, so
 // only the last write is put at risk.
 void CutPowerInFolder(LogRun& run) {
-  if (!node_sim::ReportsDirtyPages(run.folder())) {
-    throw NotChecked(
-        "a missing fsync shows only with cachestat(2): use Linux 6.5 or later, "
-        "and a $TMPDIR that is on neither tmpfs nor overlayfs");
-  }
   OpenDurable(run);
+  if (!node_sim::ReportsDirtyPages(run.folder())) {
+    throw Inconclusive(node_sim::WhyNoPowerCuts(node_sim::ReportsDirtyPages,
+                                                "LogCheckOptions"));
+  }
   run.Work(run.random().Below(8));
   FolderImage synced;
   do {
@@ -220,6 +219,9 @@ void RunSeeds(const LogCheck& check, const OpenLogStore& open,
     try {
       check.run(run);
       notices.insert(run.notices().begin(), run.notices().end());
+    } catch (const Inconclusive&) {
+      if (!options.may_skip_power_cuts) throw;
+      throw NotChecked("may_skip_power_cuts is set, and this folder shows none");
     } catch (const NotChecked&) {
       throw;
     } catch (const std::exception& failure) {

@@ -31,6 +31,9 @@ struct LogCheckOptions {
   bool real_folder = false;
   uint64_t seed = 1;  // Of the first run. Later runs take the following seeds.
   uint64_t runs = 100;  // Of each check, with up to 5 crashes. At least 1.
+  // With `real_folder`, the result is inconclusive if that folder does not show
+  // which pages a power cut would lose. This lets it pass.
+  bool may_skip_power_cuts = false;
 };
 
 // Issues random writes, snapshots and compactions, interrupts them, reopens the

@@ -70,7 +70,7 @@ TEST(LogSuite, DiskLogConformsWithoutKnowingItsInitialMembers) {
 
 TEST(LogSuite, DiskLogConformsInARealFolder) {
   EXPECT_TRUE(CheckLogStore(DiskLogWithCache(1 << 20),
-                            {.real_folder = true, .runs = 3}));
+                            {.real_folder = true, .runs = 3, .may_skip_power_cuts = true}));
 }
 
 TEST(LogSuite, MemoryLogConformsWithoutRestarts) {
@@ -307,7 +307,8 @@ void ExpectFailure(Bug bug, const std::string& text,
               testing::Contains(ContainsRegex(text)));
 }
 
-constexpr LogCheckOptions kInFolder = {.real_folder = true, .runs = 3};
+constexpr LogCheckOptions kInFolder = {
+    .real_folder = true, .runs = 3, .may_skip_power_cuts = true};
 
 TEST(LogSuite, TheFaultyStoreConformsWithoutABug) {
   EXPECT_TRUE(Check(Bug::kNone));
@@ -366,8 +367,25 @@ TEST(LogSuite, FindsAMissingFsyncInARealFolderOrReportsThatItCannot) {
     EXPECT_THAT(result.failures, ElementsAre(ContainsRegex("a power cut")));
   } else {
     EXPECT_THAT(result.not_checked,
-                testing::Contains(ContainsRegex("cachestat")));
+                testing::Contains(ContainsRegex("may_skip_power_cuts")));
   }
+}
+
+TEST(LogSuite, IsInconclusiveWhereNoPowerCutShows) {
+  // NOLINTBEGIN(concurrency-mt-unsafe)
+  const std::string before = testing::TempDir();
+  setenv("TEST_TMPDIR", "/dev/shm", 1);
+  const ConformanceResult result =
+      Check(Bug::kNoFsync, {.real_folder = true, .runs = 1});
+  const ConformanceResult waived = Check(Bug::kNoFsync, kInFolder);
+  setenv("TEST_TMPDIR", before.c_str(), 1);
+  // NOLINTEND(concurrency-mt-unsafe)
+  EXPECT_FALSE(result);
+  EXPECT_THAT(result.failures, ElementsAre());
+  EXPECT_THAT(result.inconclusive,
+              ElementsAre(ContainsRegex(
+                  "(Set TEST_TMPDIR=/|Use Linux).*may_skip_power_cuts")));
+  EXPECT_TRUE(waived);
 }
 
 }  // namespace

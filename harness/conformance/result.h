@@ -14,8 +14,12 @@ struct ConformanceResult {
   std::vector<std::string> not_checked;
   // What is correct, but makes a node slower or turns a feature off.
   std::vector<std::string> notices = {};
+  // Why there is no pass even without a failure: a check could not run here.
+  std::vector<std::string> inconclusive = {};
 
-  explicit operator bool() const { return failures.empty(); }
+  explicit operator bool() const {
+    return failures.empty() && inconclusive.empty();
+  }
 };
 
 }  // namespace harness

@@ -184,7 +184,8 @@ class Campaign {
   }
 
   void AddCalls(const RunSpec& run, const RunResult& done) {
-    result_.record.coverage.Add({.undecided = done.coverage.undecided,
+    result_.record.coverage.Add({.histories = done.coverage.histories,
+                                 .undecided = done.coverage.undecided,
                                  .workload = done.coverage.workload});
     AddHangsAndNondeterminism(run, done);
   }

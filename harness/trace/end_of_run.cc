@@ -161,10 +161,12 @@ std::optional<invariants::Violation> CheckHistory(World& world,
   const lin::Model& model = *lin::FindModel("kv");
   lin::History history = HistoryOf(record, /*named=*/false);
   if (!history.operations.empty()) ++record.histories;
+  const uint64_t undecided = record.undecided;
   for (lin::PartReport& part : lin::SplitIntoParts(history, model)) {
     const std::vector<uint32_t> hint = OrderOfTheLog(record, part.part);
     lin::CheckPart(history, model, budget, hint, part);
-    if (part.finding.verdict == lin::Verdict::kUndecided) ++record.undecided;
+    if (part.finding.verdict == lin::Verdict::kUndecided)
+      record.undecided = undecided + 1;
     if (part.finding.verdict != lin::Verdict::kNot) continue;
     const lin::History told = HistoryOf(record, /*named=*/true);
     const std::string why = lin::InOneLine(told, model, part);

@@ -85,8 +85,8 @@ class Backend {
   virtual NoEffect IneffectiveSettings(const Cluster& /*cluster*/) const {
     return {};
   }
-  // What the user's code leaves unchecked without asking for that, a line each.
-  virtual std::vector<std::string> Notices() const { return {}; }
+  // Why no search can pass on this machine, a line each.
+  virtual std::vector<std::string> Doubts() const { return {}; }
   // True if the user's code does not supply what the invariant needs.
   virtual bool Lacks(std::string_view /*invariant*/) const { return false; }
   // A search begins with one run of calls alone for so many of its actions.

@@ -1,6 +1,7 @@
 #include "harness/backends/node/folder_image.h"
 
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <linux/fiemap.h>
 #include <linux/fs.h>
 #include <sys/ioctl.h>
@@ -9,6 +10,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
 #include <system_error>
 #include <utility>
@@ -133,6 +135,36 @@ bool ReportsUnwrittenPages(const fs::path& folder) {
   }
   fs::remove(path);
   return works;
+}
+
+std::string WhyNoPowerCuts(bool (*works)(const fs::path&),
+                           std::string_view options) {
+  // NOLINTBEGIN(concurrency-mt-unsafe): no thread changes the environment.
+  const bool is_test = std::getenv("TEST_TMPDIR") != nullptr;
+  const char* const home = std::getenv("HOME");
+  // NOLINTEND(concurrency-mt-unsafe)
+  std::string remedy =
+      "Use Linux 6.5 or later, with $TMPDIR on a file system like ext4";
+  for (const char* const parent : {"/var/tmp", "/tmp", home, "."}) {
+    std::string probe = fmt::format("{}/raftproof-XXXXXX", parent ? parent : ".");
+    if (mkdtemp(probe.data()) == nullptr) continue;
+    std::error_code ignored;
+    try {
+      if (works(probe)) {
+        const std::string folder = fs::canonical(probe).parent_path();
+        remedy = is_test ? fmt::format("Set TEST_TMPDIR={0}, or pass "
+                                       "--test_tmpdir={0} to Bazel", folder)
+                         : "Set TMPDIR=" + folder;
+      }
+    } catch (const std::system_error&) {  // NOLINT(bugprone-empty-catch): try the next.
+    }
+    fs::remove_all(probe, ignored);
+    if (remedy.starts_with("Set")) break;
+  }
+  return fmt::format(
+      "no power cut was checked, because the temporary folder does not show "
+      "which pages are synced. {}. {}::may_skip_power_cuts waives the check",
+      remedy, options);
 }
 
 }  // namespace harness::node_sim

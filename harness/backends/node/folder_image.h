@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace harness::node_sim {
@@ -56,5 +57,11 @@ bool ReportsDirtyPages(const std::filesystem::path& folder);
 
 // True if WasNeverWritten works in this folder.
 bool ReportsUnwrittenPages(const std::filesystem::path& folder);
+
+// The message for a temporary folder in which `works`, one of the last two
+// functions, is false. It names another folder if there is one, and the field
+// of `options` that waives the check. Does not throw.
+std::string WhyNoPowerCuts(bool (*works)(const std::filesystem::path&),
+                           std::string_view options);
 
 }  // namespace harness::node_sim

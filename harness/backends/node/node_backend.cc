@@ -5,6 +5,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <utility>
 
 #include "harness/action/backend/backend.h"
@@ -12,8 +13,10 @@
 #include "harness/action/check_properties.h"
 #include "harness/backends/node/calls_only/sequences.h"
 #include "harness/backends/node/cluster_host.h"
+#include "harness/backends/node/folder_image.h"
 #include "harness/backends/node/scaled_limits.h"
 #include "harness/backends/node/settings.h"
+#include "harness/backends/node/workload_files.h"
 #include "harness/world/setup.h"
 #include "invariants/node_invariants.h"
 
@@ -179,6 +182,20 @@ class NodeBackend final : public Backend {
     if (settings.preemption != 0 && !MayPreempt(WorkloadOf(cluster)))
       ineffective["preemption"] = "it needs the library's log";
     return ineffective;
+  }
+
+  std::vector<std::string> Doubts() const override {
+    const Workload& workload = workloads_.front();
+    if (!workload.real_folders || workload.open == nullptr ||
+        workload.may_skip_power_cuts) {
+      return {};
+    }
+    try {
+      if (CanCutPowerInRealFolders()) return {};
+    } catch (const std::system_error&) {
+      return {};  // The first run reports that the folder cannot be used.
+    }
+    return {WhyNoPowerCuts(ReportsUnwrittenPages, "Workload")};
   }
 
   bool Lacks(std::string_view invariant) const override {

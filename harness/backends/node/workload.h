@@ -111,6 +111,9 @@ struct Workload {
       nullptr;
   // Results of Always and Sometimes, which see all members at once.
   std::vector<UserProperty> properties = {};
+  // With `real_folders`, a search is inconclusive if the temporary folder does
+  // not show which pages a power cut would lose. This lets it pass.
+  bool may_skip_power_cuts = false;
 };
 
 }  // namespace simulation

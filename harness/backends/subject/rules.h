@@ -24,11 +24,6 @@ inline constexpr std::string_view kMissingEntry =
 
 inline constexpr std::string_view kAppliedAtMostOnce = "applied_at_most_once";
 
-// For a subject whose hello has no `applies`.
-inline constexpr std::string_view kRepeatsUnchecked =
-    "repeated commands are not detected: the adapter declares `applies` as "
-    "neither at_most_once nor at_least_once";
-
 // A subject's hello, combined with the user's settings.
 class Rules {
  public:

@@ -34,6 +34,8 @@ constexpr Input kReadInput = {
 constexpr Input kRefusalInput = {1 << 9, "a `refuse` event"};
 constexpr Input kRestoreInput = {1 << 10, "a `restore` event"};
 constexpr Input kIndexInput = {1 << 11, "a `log_index` in `apply` events"};
+constexpr Input kGrantInput = {
+    1 << 12, "the labels `kind` and `term` on a granted vote"};
 
 struct CheckInput {
   std::string_view check;
@@ -46,7 +48,7 @@ constexpr auto kCheckInputs = std::to_array<CheckInput>({
     {"only_voters_are_elected", kLeaderInput},
     {"term_never_retreats", kTermInput},
     {"one_vote_per_term", kVoteInput},
-    {"elections_have_a_quorum", kVoteInput},
+    {"elections_have_a_quorum", kGrantInput},
     {"elected_by_its_log", kEntryInput},
     {"leader_append_only", kEntryInput},
     {"logs_grow_in_a_term", kEntryInput},
@@ -74,7 +76,7 @@ uint32_t InputsOf(const Event& event) {
     case Event::Kind::kSend:
       return event.type == raft::MessageType::kVoteResp && event.term != 0 &&
                      !event.reject
-                 ? kVoteInput.bit
+                 ? kVoteInput.bit | kGrantInput.bit
                  : 0;
     case Event::Kind::kApply:
       return kApplyInput.bit | (event.log_index != 0 ? kIndexInput.bit : 0);

@@ -14,7 +14,7 @@ namespace harness::subject {
 enum class NetworkKind : uint8_t { kDatagrams, kCalls, kConnections };
 
 // How often a subject may apply a command that was submitted once.
-enum class Applies : uint8_t { kAtMostOnce, kAtLeastOnce, kUndeclared };
+enum class Applies : uint8_t { kAtMostOnce, kAtLeastOnce };
 
 struct Hello {
   std::string name;  // With the version.
@@ -23,7 +23,7 @@ struct Hello {
   Capabilities can;
   NetworkKind network = NetworkKind::kDatagrams;
   std::vector<Option> options;
-  Applies applies = Applies::kUndeclared;
+  Applies applies = Applies::kAtMostOnce;
   uint64_t min_nodes = 0;  // At most the default number of nodes.
   friend bool operator==(const Hello&, const Hello&) = default;
 };

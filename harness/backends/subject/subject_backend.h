@@ -56,10 +56,6 @@ class SubjectBackend final
       const SubjectSettings& settings) const override {
     return Rules(hello_, settings).unchecked();
   }
-  std::vector<std::string> Notices() const override {
-    if (hello_.applies != Applies::kUndeclared) return {};
-    return {std::string(kRepeatsUnchecked)};
-  }
   World Start(const Cluster& wanted) override;
   Repetition Repeat(const std::function<bool()>& recurs) override;
   bool hung() const override;

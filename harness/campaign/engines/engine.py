@@ -15,6 +15,7 @@ from harness.campaign import called, seeds
 from harness.campaign.program import last_json
 
 INTERRUPTED = "the search was interrupted"  # The reason in a search's record.
+UNDECIDED = "most histories were undecided"  # The campaign judges that of all slices together.
 
 
 @dataclasses.dataclass
@@ -120,7 +121,7 @@ class Outcome:
             is_explained = (record["applied_actions"] == 0 or self.ineffective
                             if record["ended_by_itself"] else
                             is_bounded or record["reason"] == INTERRUPTED)
-            self.doubt = "" if is_explained else record["reason"]
+            self.doubt = "" if is_explained or record["reason"].startswith(UNDECIDED) else record["reason"]
         # Another slice may provide the input.
         self.missing_inputs = None if self.idle else report.get("missing_inputs")
         self.ignored = [*(name for name in report.get("ignored", ())

@@ -46,7 +46,8 @@ bool Passes(bool log_alone, bool real, uint64_t runs) {
                                       .name = "sqlite",
                                       .open = open_state,
                                       .open_log = open_log,
-                                      .real_folders = real};
+                                      .real_folders = real,
+                                      .may_skip_power_cuts = true};
   return static_cast<bool>(
       harness::Simulate(workload, {.runs = runs, .minimize_seconds = 1}));
 }

@@ -220,6 +220,7 @@ Workload Sums(DiskBug bug, bool real_folders = false) {
             return std::make_unique<StoredSum>(storage, bug, real_folders);
           },
       .real_folders = real_folders,
+      .may_skip_power_cuts = true,
       .change_context =
           [](const raft::ConfChangeV2&, Draw& draw) {
             return fmt::format("host{}", draw.Below(100));
@@ -297,6 +298,22 @@ TEST(OwnStorage, FindsAMissingFsyncInRealFoldersOrReportsThatItCannot) {
   } else {
     EXPECT_THAT(printed, HasSubstr("power cuts, which need Linux 6.5"));
   }
+}
+
+// A process probes its temporary folder once.
+TEST(OwnStorageDeathTest, IsInconclusiveWhereNoPowerCutShows) {
+  GTEST_FLAG_SET(death_test_style, "threadsafe");
+  const auto search = [] {
+    setenv("TEST_TMPDIR", "/dev/shm", 1);  // NOLINT(concurrency-mt-unsafe)
+    Workload workload = Sums(DiskBug::kNoSync, /*real_folders=*/true);
+    const bool passes_waived = static_cast<bool>(Simulate(workload, {.runs = 2}));
+    workload.may_skip_power_cuts = false;
+    const SimulationResult result = Simulate(workload, {.runs = 2});
+    std::fputs(result.error.c_str(), stderr);
+    std::_Exit(passes_waived && !result ? 0 : 1);
+  };
+  EXPECT_EXIT(search(), testing::ExitedWithCode(0),
+              "inconclusive.*Workload::may_skip_power_cuts");
 }
 
 TEST(OwnStorage, AFailingImageIsKept) {

@@ -362,10 +362,6 @@ raft::Result<std::string> CheckSubject(
   }
   AdapterCheck check(**backend, cluster, report);
   check.Report("hello", hello.name, "");
-  if (hello.applies == Applies::kUndeclared) {
-    report({"applies", Verdict::kSkipped,
-            fmt::format("warning: {}", kRepeatsUnchecked)});
-  }
   if (!check.RunScenarios()) {
     report({"the rest", Verdict::kSkipped, "it needs the check above"});
     return hello.name;

@@ -39,13 +39,13 @@ ELECT_1 = ("TIMEOUT node: 1", deliver(1, 2, "Vote", 1), deliver(2, 1, "VoteResp"
 
 
 class RepeatTest(SubjectCase):
-    def test_only_at_most_once_forbids_a_repeat(self):
+    def test_only_at_least_once_allows_a_repeat(self):
         trace = self.script(WRITE)
         violation = self.replay(fake(TWICE, applies="at_most_once"), trace)["violation"]
         self.assertEqual(violation["signature"], REPEATED)
         self.assertIn("`applies` to `at_least_once`", violation["evidence"])
         self.assertEqual(self.signature(fake(TWICE, applies="at_least_once"), trace), "")
-        self.assertEqual(self.signature(fake(TWICE), trace), "")
+        self.assertEqual(self.signature(fake(TWICE), trace), REPEATED)
         self.assert_refused(self.raftproof("replay", trace, "--subject", fake({}, applies="once")),
                             "at_most_once, at_least_once")
 
@@ -64,11 +64,8 @@ class RepeatTest(SubjectCase):
         self.assertEqual(self.signature(command, self.script(tick, duplicate, WRITE, tick)),
                          REPEATED)
 
-    def test_an_adapter_that_declares_nothing_gets_a_notice(self):
-        for hello, notices in ({}, 1), ({"applies": "at_least_once"}, 0):
-            output = self.search(fake({}, **hello), "--runs=2").stdout
-            self.assertEqual(output.count("repeated commands are not detected"), notices)
-            self.assertIn("applied_at_most_once", output)
+    def test_a_pass_lists_the_check_that_the_adapter_switches_off(self):
+        self.assertIn("applied_at_most_once", self.search(fake({}, applies="at_least_once"), "--runs=2").stdout)
 
 
 class QuorumTest(SubjectCase):

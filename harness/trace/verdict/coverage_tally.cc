@@ -47,7 +47,8 @@ RunCoverage CoverageOf(const World& world) {
                           .undecided = record.undecided,
                           .reached = record.milestones,
                           .user_goals = UserGoals(world)};
-  if (world.filter.Ignores("linearizability")) coverage.histories = 0;
+  if (world.filter.Ignores("linearizability"))
+    coverage.histories = coverage.undecided = 0;
   // An action that ends in a crash has tested nothing.
   if ((world.filter.ended() || world.crash) && coverage.applied != 0)
     --coverage.applied;
@@ -93,6 +94,7 @@ void CoverageTally::AddMissingInputs(
 
 void CoverageTally::Add(const RunCoverage& run) {
   AddMissingInputs(run.missing_inputs);
+  if (run.missing_inputs) ++runs_with_inputs_;
   AddWorkload(run.workload);
   applied_ += run.applied;
   histories_ += run.histories;
@@ -120,6 +122,7 @@ void CoverageTally::Add(const RunCoverage& run) {
 void CoverageTally::Merge(const CoverageTally& other) {
   AddWorkload(other.workload_);
   AddMissingInputs(other.missing_inputs_);
+  runs_with_inputs_ += other.runs_with_inputs_;
   applied_ += other.applied_;
   histories_ += other.histories_;
   undecided_ += other.undecided_;

@@ -64,6 +64,8 @@ class CoverageTally {
   }
   // The invariants and signatures that some run did not check or report.
   const std::set<std::string>& ignored() const { return ignored_; }
+  // The runs that have reported which checks had input.
+  uint64_t runs_with_inputs() const { return runs_with_inputs_; }
   // The checks that had their input in no run.
   MissingInputs missing_inputs() const {
     return missing_inputs_.value_or(MissingInputs());
@@ -88,6 +90,7 @@ class CoverageTally {
   uint64_t applied_ = 0;
   uint64_t histories_ = 0;
   uint64_t undecided_ = 0;
+  uint64_t runs_with_inputs_ = 0;
   std::array<uint64_t, invariants::kMilestones> actions_ = {};
   invariants::Milestones reached_;
   std::map<std::string, uint64_t> user_goals_;

@@ -59,6 +59,13 @@ std::string WhyInconclusive(const SearchRecord& record) {
   }
   if (why.empty() && !record.is_replay && record.coverage.applied() == 0)
     return "the search applied no action";
+  if (const uint64_t undecided = record.coverage.undecided();
+      why.empty() && 2 * undecided > record.coverage.histories()) {
+    return fmt::format(
+        "most histories were undecided: {} of {}. Shorter runs (--steps) or "
+        "fewer clients make them easier to check",
+        undecided, std::max(undecided, record.coverage.histories()));
+  }
   const auto& workload = record.coverage.workload();
   if (why.empty() && record.needs_varying_results && workload &&
       !workload->HasVaried()) {
@@ -78,7 +85,7 @@ SearchRecord BeginRecord(const Backend& backend, const Cluster& cluster,
   SearchRecord record;
   record.requested.assign(pinned.begin(), pinned.end());
   record.without = settings.without;
-  record.restrictions = backend.Notices();
+  record.doubts = backend.Doubts();
   record.coverage.Add({.ignored = Unreported(settings)});
   const NoEffect ineffective = backend.IneffectiveSettings(cluster);
   for (const std::string& one : pinned) {
@@ -118,8 +125,8 @@ SearchVerdict Judge(const SearchRecord& record) {
   SearchVerdict verdict;
   verdict.goals = coverage.Applicable();
   verdict.not_reached = coverage.NotReached();
-  // A violation may have ended the search before any input came.
-  if (record.violations == 0)
+  // Violations may have ended every run before any input came.
+  if (record.violations == 0 || record.violations < coverage.runs_with_inputs())
     verdict.missing_inputs = coverage.missing_inputs();
   std::set<std::string> ignored = coverage.ignored();
   for (const auto& one : verdict.missing_inputs) ignored.insert(one.first);

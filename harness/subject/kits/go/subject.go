@@ -25,8 +25,8 @@ type Adapter struct {
 	New func(*Host) Node `json:"-"`
 	// Version is any text, such as a release number or a commit hash.
 	Version string `json:"version,omitempty"`
-	// Applies is AtMostOnce, or AtLeastOnce if one call may cause its command to
-	// be applied repeatedly.
+	// Applies is AtMostOnce, the default, or AtLeastOnce if one call may cause its
+	// command to be applied repeatedly.
 	Applies string `json:"applies,omitempty"`
 	// MinNodes is the smallest cluster that the implementation can run.
 	MinNodes int `json:"min_nodes,omitempty"`

@@ -303,7 +303,7 @@ def serve(node_class: type[Node], name: str, can: Sequence[str] = (),
     `name` is the implementation; without `version`, it ends with the version.
     `can` lists its capabilities. `network` is "datagrams", "calls" or
     "connections". `options` has the values that the harness may choose for
-    Node.options, the plainest first. `applies` is "at_most_once", or
+    Node.options, the plainest first. `applies` is "at_most_once", the default, or
     "at_least_once" if one call may cause its command to be applied repeatedly.
     """
     _check_handlers(node_class, can, network)
