@@ -53,8 +53,9 @@ raft::Result<std::vector<std::string>> TracesIn(
       traces.push_back(path);
       continue;
     }
-    for (const fs::path file : fs::recursive_directory_iterator(path)) {
-      if (file.extension() == ".textproto") traces.push_back(file);
+    for (const auto& file : fs::recursive_directory_iterator(path)) {
+      if (file.path().extension() == ".textproto")
+        traces.push_back(file.path());
     }
   }
   std::ranges::sort(traces);

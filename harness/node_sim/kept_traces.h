@@ -8,8 +8,8 @@
 
 namespace harness {
 
-// Replaces each folder by the files NAME.textproto below it, in order. A missing
-// path is an error.
+// Replaces each folder by the files NAME.textproto below it, in order. A
+// missing path is an error.
 raft::Result<std::vector<std::string>> TracesIn(
     const std::vector<std::string>& paths);
 

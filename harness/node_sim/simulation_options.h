@@ -44,8 +44,8 @@ struct SimulationOptions {
 };
 
 struct ReplayOptions {
-  // A stale trace is an error, because it may pass even with its bug. See SimulationResult::stale_actions and
-  // `stale_results`.
+  // A stale trace is an error, because it may pass even with its bug. See
+  // SimulationResult::stale_actions and `stale_results`.
   bool fail_if_stale = true;
 };
 

@@ -306,7 +306,8 @@ TEST(OwnStorageDeathTest, IsInconclusiveWhereNoPowerCutShows) {
   const auto search = [] {
     setenv("TEST_TMPDIR", "/dev/shm", 1);  // NOLINT(concurrency-mt-unsafe)
     Workload workload = Sums(DiskBug::kNoSync, /*real_folders=*/true);
-    const bool passes_waived = static_cast<bool>(Simulate(workload, {.runs = 2}));
+    const bool passes_waived =
+        static_cast<bool>(Simulate(workload, {.runs = 2}));
     workload.may_skip_power_cuts = false;
     const SimulationResult result = Simulate(workload, {.runs = 2});
     std::fputs(result.error.c_str(), stderr);
