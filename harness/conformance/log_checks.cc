@@ -221,7 +221,8 @@ void RunSeeds(const LogCheck& check, const OpenLogStore& open,
       notices.insert(run.notices().begin(), run.notices().end());
     } catch (const Inconclusive&) {
       if (!options.may_skip_power_cuts) throw;
-      throw NotChecked("may_skip_power_cuts is set, and this folder shows none");
+      throw NotChecked(
+          "may_skip_power_cuts is set, and this folder shows none");
     } catch (const NotChecked&) {
       throw;
     } catch (const std::exception& failure) {

@@ -69,8 +69,9 @@ TEST(LogSuite, DiskLogConformsWithoutKnowingItsInitialMembers) {
 }
 
 TEST(LogSuite, DiskLogConformsInARealFolder) {
-  EXPECT_TRUE(CheckLogStore(DiskLogWithCache(1 << 20),
-                            {.real_folder = true, .runs = 3, .may_skip_power_cuts = true}));
+  EXPECT_TRUE(CheckLogStore(
+      DiskLogWithCache(1 << 20),
+      {.real_folder = true, .runs = 3, .may_skip_power_cuts = true}));
 }
 
 TEST(LogSuite, MemoryLogConformsWithoutRestarts) {

@@ -49,7 +49,8 @@ TEST(FirstStart, ACrashLeavesAllInitialMembersOrNone) {
   ForEachCrashOf(EmptyDisk(), Found, [&](TrialDisk& left, bool /*done*/) {
     const std::string& directory = left.options().log_directory;
     const auto found = raft::wal::ReadLog(left.files(), directory, 0);
-    torn += found && found->torn && found->torn->why.contains("initial members");
+    torn +=
+        found && found->torn && found->torn->why.contains("initial members");
     ASSERT_TRUE(Found(left));
     const auto log = raft::wal::ReadLog(left.files(), directory, 0);
     ASSERT_TRUE(log) << log.error().Text();

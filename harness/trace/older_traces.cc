@@ -73,8 +73,8 @@ void IgnoreLaterInvariants(std::string_view violated, Names& ignore) {
   // That release checked these only with `log`, as it did every protocol
   // invariant.
   const bool had_log =
-      !violated.empty() && invariants::ReportedLevel(violated) !=
-          invariants::Level::kBlackBox;
+      !violated.empty() &&
+      invariants::ReportedLevel(violated) != invariants::Level::kBlackBox;
   if (had_log) return;
   for (const char* name :
        {"election_safety", "one_vote_per_term", "term_never_retreats"}) {

@@ -28,9 +28,10 @@ std::string Violates(const std::string& invariant) {
 }
 
 TEST(OlderTraces, AFailureOfRelease060IgnoresTheLaterInvariants) {
-  EXPECT_THAT(IgnoredBy("fingerprint_version: 16" + Violates("election_safety")),
-              ElementsAre("applied_at_most_once", "commits_have_a_quorum",
-                          "elections_have_a_quorum"));
+  EXPECT_THAT(
+      IgnoredBy("fingerprint_version: 16" + Violates("election_safety")),
+      ElementsAre("applied_at_most_once", "commits_have_a_quorum",
+                  "elections_have_a_quorum"));
   EXPECT_THAT(IgnoredBy("fingerprint_version: 16" + Violates("progress")),
               SizeIs(6));
   EXPECT_THAT(IgnoredBy("fingerprint_version: 23" + Violates("log_matching"),

@@ -4,9 +4,9 @@
 
 namespace harness {
 
-// An absent option had its first value. `old_changes` also refuses joint changes
-// and turns the ids off, which would move all later entries. A run with either
-// stays closer to the stored one with receipts.
+// An absent option had its first value. `old_changes` also refuses joint
+// changes and turns the ids off, which would move all later entries. A run with
+// either stays closer to the stored one with receipts.
 void UpgradeNodeOptions(
     std::vector<std::pair<std::string, std::string>>& options,
     bool reconfigures) {

@@ -146,17 +146,21 @@ std::string WhyNoPowerCuts(bool (*works)(const fs::path&),
   std::string remedy =
       "Use Linux 6.5 or later, with $TMPDIR on a file system like ext4";
   for (const char* const parent : {"/var/tmp", "/tmp", home, "."}) {
-    std::string probe = fmt::format("{}/raftproof-XXXXXX", parent ? parent : ".");
+    std::string probe =
+        fmt::format("{}/raftproof-XXXXXX", parent ? parent : ".");
     if (mkdtemp(probe.data()) == nullptr) continue;
     std::error_code ignored;
     try {
       if (works(probe)) {
         const std::string folder = fs::canonical(probe).parent_path();
-        remedy = is_test ? fmt::format("Set TEST_TMPDIR={0}, or pass "
-                                       "--test_tmpdir={0} to Bazel", folder)
+        remedy = is_test ? fmt::format(
+                               "Set TEST_TMPDIR={0}, or pass "
+                               "--test_tmpdir={0} to Bazel",
+                               folder)
                          : "Set TMPDIR=" + folder;
       }
-    } catch (const std::system_error&) {  // NOLINT(bugprone-empty-catch): try the next.
+    } catch (const std::system_error&) {  // NOLINT(bugprone-empty-catch): try
+                                          // the next.
     }
     fs::remove_all(probe, ignored);
     if (remedy.starts_with("Set")) break;

@@ -89,8 +89,8 @@ std::vector<Option> SettingsOptions();
 bool CombineOptions(Random random, Cluster& cluster);
 // Returns `setup` with the values of Config::Recommended.
 Setup WithRecommendedConfig(Setup setup);
-// An option that `cluster` does not set has its first value. `old_changes` turns
-// the ids and the digests off, as it does in the library.
+// An option that `cluster` does not set has its first value. `old_changes`
+// turns the ids and the digests off, as it does in the library.
 Settings SettingsOf(const Cluster& cluster);
 
 // The options have the library's defaults.

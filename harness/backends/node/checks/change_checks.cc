@@ -14,7 +14,8 @@ constexpr std::string_view kChangesKeepAQuorum = "changes_keep_a_quorum";
 std::set<raft::NodeId> VotersAfter(const raft::ConfChangeV2& change,
                                    std::set<raft::NodeId> voters) {
   for (const auto& [type, id] : change.changes) {
-    if (id == raft::kNone || type == raft::ConfChangeType::kUpdateNode) continue;
+    if (id == raft::kNone || type == raft::ConfChangeType::kUpdateNode)
+      continue;
     voters.erase(id);
     if (type == raft::ConfChangeType::kAddNode) voters.insert(id);
   }
@@ -48,7 +49,8 @@ void ChangeChecks::Stepping(const raft::Message& message,
       message.entries.front().type == raft::EntryType::kNormal) {
     return;
   }
-  const auto change = raft::wire::DecodeConfChangeEntry(message.entries.front());
+  const auto change =
+      raft::wire::DecodeConfChangeEntry(message.entries.front());
   if (change) Check(*change, core);
 }
 
@@ -73,13 +75,14 @@ bool ChangeChecks::IsReady(raft::NodeId id, const Request& request,
 
 bool ChangeChecks::HasUnreadyPeer(const raft::Raft& core,
                                   uint64_t ticks) const {
-  return std::ranges::any_of(core.tracker().progress(), [&](const auto& member) {
-    const auto peer = peers_.find(member.id);
-    return member.id != node_ &&
-           (peer == peers_.end() || peer->second.term != core.term() ||
-            ticks_ - peer->second.heartbeat_tick >= ticks ||
-            member.progress.match < core.log().committed());
-  });
+  return std::ranges::any_of(
+      core.tracker().progress(), [&](const auto& member) {
+        const auto peer = peers_.find(member.id);
+        return member.id != node_ &&
+               (peer == peers_.end() || peer->second.term != core.term() ||
+                ticks_ - peer->second.heartbeat_tick >= ticks ||
+                member.progress.match < core.log().committed());
+      });
 }
 
 // The core appends no change while another is unfinished, and makes none that

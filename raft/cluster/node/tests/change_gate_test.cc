@@ -49,7 +49,8 @@ TEST_P(ChangeAt, KeepsTheQuorumAlsoIfAMemberHasJustFailed) {
   cluster_.Isolate(3);
   for (const ConfChangeType type : {kRemoveNode, kAddLearnerNode}) {
     for (const NodeId live : {1, 2}) {
-      EXPECT_TRUE(Do(type, live).ends_with("2 of 2 voters needed, 1 reachable"));
+      EXPECT_TRUE(
+          Do(type, live).ends_with("2 of 2 voters needed, 1 reachable"));
     }
   }
   EXPECT_TRUE(Do(kAddNode, 4).ends_with("3 of 4 voters needed, 2 reachable"));

@@ -53,14 +53,16 @@ TEST(Defaults, AStateOnDiskThatCannotFlushKeepsItsLog) {
   Exchange network;
   Exchange::Line line(network, 1);
   const auto node =
-      Node::Start(options, std::make_unique<MemoryLog>(), line, machine).value();
+      Node::Start(options, std::make_unique<MemoryLog>(), line, machine)
+          .value();
   node->WaitForLeader(kUnlimited / 2).value();
   Answer answer;
   for (int i = 0; i < 1000 && answer.reason != Reason::kStopped; ++i) {
     answer = node->Propose(Payload("x"), kUnlimited / 2);
   }
   (void)node->Stop();
-  EXPECT_TRUE(node->GetGlance().complaint.contains("must implement FlushState"));
+  EXPECT_TRUE(
+      node->GetGlance().complaint.contains("must implement FlushState"));
   EXPECT_EQ(node->GetGlance().first, 1U);
 }
 

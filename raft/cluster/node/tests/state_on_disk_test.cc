@@ -19,8 +19,8 @@
 
 #include "raft/cluster/node/disk_log.h"
 #include "raft/cluster/node/durable_state.h"
-#include "raft/cluster/node/identity_keeper.h"
 #include "raft/cluster/node/identity_file.h"
+#include "raft/cluster/node/identity_keeper.h"
 #include "raft/cluster/node/memory_log.h"
 #include "raft/cluster/node/node.h"
 #include "raft/cluster/node/recovery.h"
