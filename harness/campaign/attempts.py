@@ -96,7 +96,7 @@ def campaigns_of(last: Iterable[Record]) -> list[list[Record]]:
             group.append(run)
         else:
             groups.append([run])
-    campaigns = []
+    campaigns: list[list[Record]] = []
     for group in (group for groups in plans.values() for group in groups):
         is_one = len({run["shard"][0] for run in group}) == len(group)
         parts = collections.defaultdict(list)

@@ -5,7 +5,7 @@ subject), so that one backend's runs cannot hide a gap of another.
 """
 
 import dataclasses
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 Record = dict[str, Any]
@@ -67,7 +67,7 @@ class Gap:
 class LeftOut:
     """The gaps of one campaign, or of its shards together."""
 
-    def __init__(self, runs: Iterable[Record]) -> None:
+    def __init__(self, runs: Iterable[Mapping[str, Any]]) -> None:
         self.backends: Record = {}
         offered: dict[str, None] = {}
         used: set[str] = set()

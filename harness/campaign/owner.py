@@ -4,7 +4,13 @@ state machine."""
 import pathlib
 
 from harness.campaign import mixed_store, records, subject_name
-from harness.campaign.store import LIBRARY, STATE_MACHINE, Refused, Store, has_results
+from harness.campaign.store import (
+    LIBRARY,
+    STATE_MACHINE,
+    Refused,
+    Store,
+    has_results,
+)
 
 
 def describe(subject: str | None, machine: str | None = None) -> str:

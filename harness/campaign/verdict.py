@@ -8,7 +8,7 @@ took place in others.
 import dataclasses
 import itertools
 import math
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 from harness.campaign import (
@@ -57,7 +57,7 @@ class Verdict:
         return finish.RED if self.failing else finish.UNFIT if self.doubts else finish.GOOD
 
 
-def failing(night: list[Record], violations: Mapping[str, Record]) -> list[str]:
+def failing(night: Sequence[Record], violations: Mapping[str, Record]) -> list[str]:
     """The violations that fail these campaigns, which are in order of time. Those
     of every attempt count, unless the shard's last one acknowledges them."""
     unfixed = {name: record for name, record in violations.items()
@@ -162,7 +162,7 @@ def defects_of(last: list[Record]) -> Iterator[str]:
         yield f"{setting} cannot take effect: {reason}"
 
 
-def judge(store: Store, night: list[Record], stored: Collection[Record], own: bool = False) -> Verdict:
+def judge(store: Store, night: Sequence[Record], stored: Collection[Record], own: bool = False) -> Verdict:
     """`night` has the attempts to judge, oldest first, and `stored` all campaigns.
     With `own` it is one shard that has just ended, which needs no others. Otherwise
     damage counts if any command has found it since the shards began."""

@@ -17,7 +17,15 @@ import unittest
 from unittest import mock
 from xml.etree import ElementTree
 
-from harness.campaign import attempts, falls, losses, owner, records, runs, verdict
+from harness.campaign import (
+    attempts,
+    falls,
+    losses,
+    owner,
+    records,
+    runs,
+    verdict,
+)
 from harness.campaign.commands import merge_command, report_command
 from harness.campaign.store import Store
 from harness.support.case_filter import STATISTICS
@@ -266,7 +274,7 @@ class PlanPropertyTest(unittest.TestCase):
                 (verdict, "gaps_in_the_plan", lambda *_: ()),
                 (verdict, "hidden_by", lambda *_: ()),
                 (verdict, "failing", lambda night, stored: [
-                    name for name in failing(night, stored) if name != falls.name_of(KNOWN)]),
+                    one for one in failing(night, stored) if one != falls.name_of(KNOWN)]),
                 (losses, "lost_in", lambda *_: set()),
                 (owner, "check", lambda *_: None),
                 (attempts, "last_of_each_shard", list),
