@@ -284,7 +284,7 @@ class SmallProject(unittest.TestCase):
         return next(mutant for mutant in token_mutants.mutants_of("lib/a.cc", LIBRARY)
                     if mutant.line(LIBRARY) == line and LIBRARY[mutant.start:mutant.end] == old)
 
-    def score(self, count, *mutants, always=()):
+    def score(self, count, *mutants, always=(), floor=0):
         """Returns the exit code, the report and the output."""
         drawn = sample.Sample(mutants, count, [self.relinker])
         texts = switches.rewritten(drawn.switches, self.root)
@@ -296,7 +296,8 @@ class SmallProject(unittest.TestCase):
                 {TEST: self.relinker.link_with(TEST, changes)}, self.root / "bazel-bin"),
             ["random"], dict.fromkeys(drawn.mutants, ["random", "mixed"]),
             dict.fromkeys(drawn.mutants, [TEST]))
-        options = argparse.Namespace(seed=5, seconds=60, actions=1, json=self.root / "report.json")
+        options = argparse.Namespace(seed=5, seconds=60, actions=1, json=self.root / "report.json",
+                                     floor=floor)
         with contextlib.redirect_stdout(io.StringIO()) as printed:
             code = random_hunt.score(options, drawn, programs, self.root / "work")
         return code, json.loads(options.json.read_text()), printed.getvalue()
@@ -318,6 +319,11 @@ class SmallProject(unittest.TestCase):
         self.assertIn("+int Limit(int n) { return n >= 9", patch.read_text())
         random_hunt.forget_survivors(["lib/a.cc"])
         self.assertFalse(patch.exists())
+
+    def test_a_score_below_the_floor_fails(self):
+        for floor, code in (50, 0), (51, 1):
+            result, _, printed = self.score(2, self.at(2, "=="), self.at(1, ">"), floor=floor)
+            self.assertEqual((result, printed.count("detected 1 of 2 mutants")), (code, code))
 
     def test_a_unit_that_does_not_compile_is_an_error_and_skips_no_mutant(self):
         (self.root / "lib/b.cc").write_text("broken")

@@ -105,6 +105,14 @@ def test_the_verdict_hides_nothing_that_was_not_done(folder):
 
 
 @with_folder
+def test_at_least_half_of_the_histories_must_be_decided(folder):
+    engines = {"pct": dict(any_run("")["engines"]["pct"], histories=10)}
+    for undecided, verdict in (5, "green"), (6, "unfit"):
+        view = view_of(folder / verdict, could={}, engines=engines, undecided=undecided)
+        assert view["verdict"] == verdict, view["sentence"]
+
+
+@with_folder
 def test_known_violations_must_end_a_clear_minority_of_the_runs(folder):
     name = falls.name_of("x: #")
     for number, (verdict, *backends) in enumerate((
