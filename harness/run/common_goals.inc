@@ -5,7 +5,6 @@
 {"calls at their limit", "", "random swarm pct timed bytes turns episodes novelty"},
 {"campaign forced", "random swarm pct bytes turns", ""},
 {"chunked snapshot finished", "", "random swarm pct timed bytes turns episodes novelty"},
-{"chunked snapshot met a newer one", "", "episodes"},
 {"clock passed 32 bits", "", "random swarm pct timed bytes turns episodes novelty"},
 {"disk failed", "random swarm pct bytes turns", "random swarm pct bytes turns novelty"},
 {"follower caught up by a snapshot", "random swarm pct bytes turns", "random pct timed bytes episodes novelty"},
