@@ -36,8 +36,8 @@ struct Command {
   // kReplace, kDeleteEqual; of kCompareAndSet, empty is also no such key.
   std::string expected = {};
   // A log index that the client saw before it first sent the command, by which
-  // kv_server tells a new client from an evicted one. Store ignores it. Nothing:
-  // the older kind of entry, which is applied without that check.
+  // kv_server tells a new client from an evicted one. Store ignores it.
+  // Nothing: the older kind of entry, which is applied without that check.
   std::optional<uint64_t> since = std::nullopt;
   friend bool operator==(const Command&, const Command&) = default;
 };

@@ -79,7 +79,9 @@ class ParserOf final : public AnyParser,
   }
 
   size_t Put(std::string_view bytes, error_code& error) override {
-    if (between_chunks_ && IsLastChunk(bytes)) return PutLastChunk(bytes, error);
+    if (between_chunks_ && IsLastChunk(bytes)) {
+      return PutLastChunk(bytes, error);
+    }
     return this->put(boost::asio::buffer(bytes.data(), bytes.size()), error);
   }
   void PutEnd(error_code& error) override { this->put_eof(error); }

@@ -153,7 +153,8 @@ raft::Result<Response> KvClient::CallUntil(const Request& request, Retry retry,
         fmt::format("{}: {}", server,
                     answer ? answer->body : std::string(answer.error().Text()));
     while (heard.ends_with('\n')) heard.pop_back();
-    if (unknown && (retry == Retry::kNever || (answer && IsOfSession(*answer)))) {
+    if (unknown &&
+        (retry == Retry::kNever || (answer && IsOfSession(*answer)))) {
       return raft::Fail(failure, heard);
     }
     server_ = (server_ + 1) % options_.servers.size();

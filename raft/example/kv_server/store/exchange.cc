@@ -94,8 +94,9 @@ bool HoldsDigest(std::string_view outcome) {
 
 std::string EncodeSessionRefusal(SessionRefusal refusal) {
   std::string bytes;
-  AppendNumber(bytes, refusal == SessionRefusal::kMayBeEvicted ? kMayBeEvicted
-                                                               : kFuturePosition);
+  AppendNumber(bytes, refusal == SessionRefusal::kMayBeEvicted
+                          ? kMayBeEvicted
+                          : kFuturePosition);
   return bytes;
 }
 

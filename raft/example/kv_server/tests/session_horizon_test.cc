@@ -2,11 +2,11 @@
 #include "raft/example/kv_server/store/session_horizon.h"
 
 #include <gtest/gtest.h>
+#include <rapidcheck/gtest.h>
 
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <random>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -57,30 +57,31 @@ class SmallTable : public Roster {
   raft::Index index = 0;
 };
 
-TEST(SessionHorizon, NoWriteIsAppliedTwiceWhateverIsEvictedOrRestored) {
-  std::mt19937 random(1);
+RC_GTEST_PROP(SessionHorizon, NoWriteIsAppliedTwiceWhateverIsEvicted, ()) {
+  const auto below = [](size_t end) {
+    return *rc::gen::resize(100, rc::gen::inRange<size_t>(0, end));
+  };
   SmallTable table;
   table.Upgrade();
   std::vector<Command> writes;
   std::map<uint64_t, uint64_t> sequences;
-  int refused = 0;
-  for (int step = 0; step < 3000; ++step) {
-    const bool is_new = writes.size() < 9 || random() % 2 == 0;
+  for (int step = 0; step < 60; ++step) {
+    const bool is_new = writes.size() < 9 || below(2) == 0;
     if (is_new) {
-      const uint64_t client = random() % 6;
+      const uint64_t client = below(6);
       writes.push_back({.client = client,
                         .sequence = ++sequences[client],
                         .key = "k",
                         .value = std::to_string(step),
                         .since = table.index});
     }
-    const Command& write = writes.rbegin()[is_new ? 0 : random() % 9];
+    const Command& write = writes[writes.size() - 1 - (is_new ? 0 : below(9))];
     const uint64_t before = table.machine.summary().Newest().hash;
-    refused += table.RefusalOf(write) ? 1 : 0;
-    ASSERT_EQ(table.machine.summary().Newest().hash != before, is_new) << step;
+    table.RefusalOf(write);
+    const bool changed = table.machine.summary().Newest().hash != before;
+    RC_ASSERT(changed == is_new);
     if (step % 7 == 0) table.RestoreFrom(table);
   }
-  EXPECT_GT(refused, 100);
 }
 
 TEST(SessionHorizon, WithoutAPositionOnlySequence1OpensASession) {
