@@ -3,6 +3,7 @@
 import collections
 import copy
 import dataclasses
+import itertools
 import random
 import shutil
 import time
@@ -41,6 +42,13 @@ def members_of(options, seed):
     if options.members_given or "lease" not in faults_of(options, seed):
         return options.members
     return lease.MEMBERS
+
+
+def set_aside(directory):
+    """Renames the files of an earlier failure, which may not happen again."""
+    if directory.exists():
+        names = (directory.with_suffix(f".{number}") for number in itertools.count(1))
+        directory.rename(next(name for name in names if not name.exists()))
 
 
 @dataclasses.dataclass
@@ -87,7 +95,7 @@ class Trial:
 
     def run(self):
         """Returns a Result. What fell is kept in the directory."""
-        shutil.rmtree(self.directory, ignore_errors=True)
+        set_aside(self.directory)
         self.directory.mkdir(parents=True)
         result = self.result
         members, store = SUBJECTS[self.options.subject]

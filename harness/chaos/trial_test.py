@@ -5,6 +5,7 @@
 """
 
 import os
+import pathlib
 import sys
 import tempfile
 import unittest
@@ -43,6 +44,15 @@ class TrialTest(unittest.TestCase):
               mock.patch("raft.example.kv_server.processes.AWAIT_SECONDS", 15)):
             self.assertEqual(fell(),
                              "timed out waiting for: PUT /-/kv/through/2")
+
+    def test_a_repeated_seed_keeps_the_files_of_its_earlier_failures(self):
+        out = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(dir=os.environ.get("TEST_TMPDIR"))))
+        for name in "1", "1.1":
+            (out / name).mkdir()
+            (out / name / "log").write_text(name)
+        self.assertFalse(fell("reset", "--out", str(out)))
+        self.assertEqual({path.parent.name: path.read_text() for path in out.glob("*/log")},
+                         {"1.1": "1.1", "1.2": "1"})
 
     def test_what_ends_a_client_ends_the_trial(self):
         with (mock.patch("harness.chaos.clients.Client.call",
