@@ -53,7 +53,7 @@ class FailureTest(unittest.TestCase):
             self.assertIn("violated by the call of step 8", view)
             self.assertIn("4-7", view)
         self.assertRegex(views[0], r"\n8\. Client 2 .*\[call at fault\]\n")
-        self.assertEqual(views[1].splitlines()[1], "raft::Node with kv_server: drive=node")
+        self.assertRegex(views[1].splitlines()[1], "^raft::Node with kv_server: drive=node identity=off ")
         report = json.loads(self.call(NODE_BUG, "replay", trace, "--json", code=1))
         self.assertEqual(report["violation"]["began_at"], 8)
 

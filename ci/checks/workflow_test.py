@@ -297,6 +297,7 @@ def main():
             assert NO_STORE in host.job("night", shard=shard)
         host.job("morning")
         assert host.summary.read_text().startswith("## Inconclusive: only 2 of 4 shards")
+        host.run_id = "70"
         assert NO_STORE not in host.job("change")
         caches = list(host.folder.glob("caches/campaigns-*"))
         assert [path.name for path in caches] == ["campaigns-71-2"], caches

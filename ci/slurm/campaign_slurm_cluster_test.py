@@ -107,7 +107,7 @@ class ClusterTest(Fixture):
                               f"--cpus-per-task={cluster.CPUS}")
         stored = self.stored(1)
         process.send_signal(signal.SIGINT)
-        self.result(process, 0, ["interrupted", "not started"])
+        self.result(process, 3, ["interrupted", "not started"])
         self.assertEqual(queued(), "")
         self.assert_kept(stored)
 

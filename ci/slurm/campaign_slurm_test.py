@@ -44,9 +44,9 @@ class SlurmTest(Fixture):
         self.slurm.start(self.merge).wait()
         self.slurm.end(self.merge)
 
-    def test_shards_become_one_store_and_a_violation_fails_once(self):
+    def test_shards_become_one_store_and_a_violation_fails_each_time(self):
         self.inject_bug()
-        for code in (1, 0):
+        for code in (1, 1):
             process = self.submit("--slurm", "2", "--seed", "7", "--out",
                                   "traces", *SHORT)
             for number in (1, 2):
@@ -123,7 +123,7 @@ class SlurmTest(Fixture):
         process.send_signal(signal.SIGINT)
         wait_for(lambda: self.slurm.queue() == [f"{self.merge}_0"])
         self.run_merge()
-        self.result(process, 0, ["done", "not started"])
+        self.result(process, 3, ["done", "not started"])
 
     def test_a_second_interrupt_leaves_the_merge_job_in_the_queue(self):
         process = self.submit("--slurm", "1", *SHORT)
@@ -162,6 +162,7 @@ class SlurmTest(Fixture):
         self.assertIn("merging here", self.progress())
 
     def test_tasks_run_copies_of_the_submitters_programs(self):
+        self.use(fake_raftproof.write(self.folder / "explorer", explores=True))
         fuzzer = self.folder / "raft/wire/wire_fuzz"
         fuzzer.parent.mkdir(parents=True)
         fake_fuzzer.write(fuzzer)
@@ -180,9 +181,9 @@ class SlurmTest(Fixture):
 
         wait_for(lambda: engines() >= {"calm", "wire_fuzz"})
         task.terminate()
-        self.assertEqual(task.wait(), 0)
+        self.assertEqual(task.wait(), 3)
         self.run_merge()
-        self.result(process, 0, ["interrupted"])
+        self.result(process, 3, ["interrupted"])
         run, = Store(self.store).runs().values()
         self.assertEqual(run["build"]["commit"], commit())
 

@@ -211,7 +211,7 @@ class FilesTest(unittest.TestCase):
             with self.subTest(folder.name):
                 store = self.scratch / folder.name
                 campaign_store.unpack(folder / "campaign", store)
-                self.campaign(0, store, "--seed", 1, "--jobs", 1, "--steps", 300,
+                self.campaign(1, store, "--seed", 1, "--jobs", 1, "--steps", 300,
                               *CAMPAIGN_OPTIONS)
                 rows = campaign_store.report(self.programs, store)["falls"]
                 self.assertEqual({row["name"]: row["state"] for row in rows},
@@ -227,7 +227,7 @@ class FilesTest(unittest.TestCase):
         signatures = {json.loads(self.raftproof(1, "replay", trace, "--json", *subject).stdout)
                       ["violation"]["signature"] for trace in store.glob("falls/*/*.textproto")}
         # A single node without crashes has neither of the subject's bugs.
-        self.campaign(0, store, *subject, "--jobs", 1, "--runs", 1, "--steps", 10,
+        self.campaign(1, store, *subject, "--jobs", 1, "--runs", 1, "--steps", 10,
                       "--set=nodes=1", "--without=crash")
         report = campaign_store.report(self.programs, store)
         self.assertEqual({row["signature"]: row["state"] for row in report["falls"]},

@@ -49,7 +49,7 @@ if "--seed" not in words:  # A check of the options.
 print(*words, file=open(sys.argv[0] + ".log", "a"))
 seed = int(words[words.index("--seed") + 1])
 report = dict(runs=4, actions=900, violations=[], committed=0, milestones={{}},
-              could_reach={{}},
+              could_reach={{}}, runs_outside_fault_model=0,
               search=dict(verdict="passed", applied_actions=900, ineffective={{}},
                           histories=0, undecided_histories=0),
               discovery=dict(runs=0, seeds={{}}, settings=[]))

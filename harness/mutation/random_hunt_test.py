@@ -166,7 +166,7 @@ int main(int count, char** words) {
                R"("program":{"stop_signal":"SIGTERM","options":{}},)"
                R"("search":{"verdict":"passed","applied_actions":1,"ineffective":{},)"
                R"("histories":0,"undecided_histories":0},)"
-               R"("actions":1,"committed":0,"could_reach":{},)");
+               R"("actions":1,"committed":0,"could_reach":{},"runs_outside_fault_model":0,)");
   printf(R"("milestones":{"goal":%d},"violations":[)", 99 * Reaches(0));
   for (int i = 1; fails && i + 1 < count; ++i) {
     if (strcmp(words[i], "--out") != 0) continue;

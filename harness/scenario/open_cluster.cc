@@ -43,9 +43,11 @@ std::vector<std::string> SettingsOfNewCluster(const ClusterOptions& options,
   if (options.spares != 0)
     set.push_back(fmt::format("spares={}", options.spares));
   if (backend.can(Capability::kLibrary)) set.emplace_back("extended_checks=on");
-  // Otherwise a node keeps the log before its snapshot.
+  // Otherwise a node keeps the log before its snapshot, and refuses the risky
+  // membership changes that scenarios are written for.
   if (backend.can(Capability::kWorkload))
-    set.insert(set.end(), {"log_kept=0", "log_kept_max=0"});
+    set.insert(set.end(),
+               {"log_kept=0", "log_kept_max=0", "waived_checks=both"});
   return set;
 }
 

@@ -28,8 +28,8 @@ acknowledged or reproduces on the merge base. Those fail it if the change has
 them more often than the merge base, in equally many runs (p < 0.01). The merge
 base is built only for these checks.
 
-For a state machine or a subject, name the earlier version with --base-program or
---base-subject, or pass --build to have the merge base of your repository built."""
+For a state machine or a subject, name the earlier version with --base-program
+or --base-subject. With --build, the merge base of your repository is built."""
 HUNK = re.compile(r"^@@ -\S+ \+(\d+)(?:,(\d+))? @@")
 
 

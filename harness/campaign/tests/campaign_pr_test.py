@@ -189,12 +189,12 @@ def test_engines_that_reach_the_change_come_first(folder):
                                    "log_fuzz")):
         one.name = name
         one.target = "_fuzz" in name and targets.target_of(name) or None
-    asked = argparse.Namespace(base="main", engines=["all"], strategy=None)
+    asked = argparse.Namespace(base="main", engines=["all"], strategy=None, base_program=None, build=None)
     with mock.patch.multiple(pr_command, git=lambda *_: DIFF,
                              merge_base=lambda _: "main"), mock.patch.object(
                                  pr_command.choose, "choose",
                                  lambda *_: engines):
-        pr_command.pick(store, None, asked, (), lambda _: None)
+        pr_command.pick(store, mock.Mock(machine=None), asked, (), lambda _: None)
     assert [one.floor_only for one in engines] == [False, True, False, True]
 
 

@@ -31,7 +31,7 @@ class LastingViolationsTest(unittest.TestCase):
         # The default store is then in the current folder.
         os.environ[NO_CHECKOUT] = "1"
         self.write("good")
-        self.write("bad", bug="log_matching", every=2)
+        self.write("bad", bug="log_matching", every=1)
         self.write("rare", bug="log_matching", every=10**9)
         (self.work / "list").write_text(f"{NAME}\n")
 
@@ -130,10 +130,10 @@ class LastingViolationsTest(unittest.TestCase):
         self.assertEqual(len(self.report()["night"]), 5)
 
     def test_each_state_machine_has_a_store_of_its_own(self):
-        self.write("a", bug="log_matching", every=2, workload="Bank")
+        self.write("a", bug="log_matching", every=1, workload="Bank")
         self.write("b", workload="Bank")
         for name in "orders", "billing":
-            self.write(name, bug="log_matching", every=2, workload="workload")
+            self.write(name, bug="log_matching", every=1, workload="workload")
         for program, store in ("a", "bank"), ("orders", "orders"), ("billing", "billing"):
             self.assertIn("1 new violation", self.campaign(1, program, store=None))
             self.assertEqual(len(Store(self.work / f"out/campaign-{store}").runs()), 1)
@@ -156,8 +156,8 @@ class LastingViolationsTest(unittest.TestCase):
         (self.work / path / "format").write_text("raftproof-campaigns 2\n")
 
     def test_the_first_campaign_adopts_its_violations_from_a_shared_store(self):
-        self.write("a", bug="a_bug", every=2, workload="bank")
-        self.write("orders", bug="orders_bug", every=2, workload="workload")
+        self.write("a", bug="a_bug", every=1, workload="bank")
+        self.write("orders", bug="orders_bug", every=1, workload="workload")
         self.shared_store("out/campaign", "a", "orders", "bad")
         self.assertEqual(len(self.report("--program=a", store=None)["falls"]), 3)
         self.write("a", bug="a_bug", every=10**9, workload="bank")
@@ -166,8 +166,8 @@ class LastingViolationsTest(unittest.TestCase):
         self.assertIn("No new violations\n", self.campaign(0, "good", store=None))
 
     def test_a_named_store_of_release_080_keeps_its_state_machine(self):
-        self.write("a", bug="a_bug", every=2, workload="bank")
-        self.write("b", bug="b_bug", every=2, workload="shop")
+        self.write("a", bug="a_bug", every=1, workload="bank")
+        self.write("b", bug="b_bug", every=1, workload="shop")
         self.shared_store("store", "a")
         self.campaign(2, "good")
         self.campaign(2, "b")

@@ -72,7 +72,8 @@ class OutputTest(unittest.TestCase):
                       backends=dict.fromkeys(("core", "node", "server"), gaps),
                       engines=dict.fromkeys(("pct", *work.SINGLE[1:], *work.PROPERTIES, *names), row))
         campaign = mock.Mock(failed={}, plan=mock.Mock(has_more_engines=True))
-        lines = list(summary.words(Store(self.work), campaign, run, judge([run], {}, ()), False))
+        store = Store(self.work)
+        lines = list(summary.words(store, campaign, run, judge(store, [run], ()), False, ""))
         self.assertEqual((len(lines), lines[-2]), (15, "No new violations"))
         self.assertIn("Incomplete models: 300", lines[-4])
 
@@ -142,7 +143,7 @@ class OutputTest(unittest.TestCase):
                             (0, ("report", program)), (0, ("trace", "", program)),
                             (0, ("prune", "--help"))):
             for unbuffered in "", "1":
-                done = self.call(code * (not unbuffered), *words, stdout=writer, stderr=subprocess.PIPE,
+                done = self.call(code, *words, stdout=writer, stderr=subprocess.PIPE,
                                  env=os.environ | {"PYTHONUNBUFFERED": unbuffered})
                 self.assertNotRegex(done.stderr, "Traceback|Broken pipe|Exception")
 

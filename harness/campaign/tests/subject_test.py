@@ -101,7 +101,7 @@ class SubjectTest(CampaignCase):
 
         self.edit(RAFT, *FIX)
         self.edit(ADAPTER, "tinyraft 1.0", "tinyraft 1.1")
-        self.assertIn("cannot confirm a fix", self.campaign(0, *SUBJECT, *SEARCH, "--runs", "25"))
+        self.assertIn("cannot confirm a fix", self.campaign(1, *SUBJECT, *SEARCH, "--runs", "25"))
         # After a quicker find, these two campaigns together are long enough.
         with mock.patch.object(fix_search, "actions_to_find", return_value=3000):
             output = self.campaign(0, *SUBJECT, *SEARCH, "--runs", "5")
@@ -405,8 +405,7 @@ class SignatureTest(CampaignCase):
             self.assertEqual(self.states(), {now: "known"})
         for line in before, falls.name_of(before):
             (self.work / "list").write_text(line)
-            self.campaign(0, *SUBJECT, *SHORT, "--runs=1", "--nodes=1", "--seed=1",
-                          "--acknowledged=list", store=f"fresh{len(line)}")
+            self.campaign(0, *SUBJECT, *SHORT, "--runs=1", "--nodes=1", "--seed=1", "--acknowledged=list")
 
     def test_a_fixed_violation_of_040_can_be_a_regression(self):
         self.store_of_040()

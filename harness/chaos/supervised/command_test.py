@@ -121,7 +121,7 @@ class NoVerdictTest(testing.ServerCase):
         self.no_verdict(KV_SERVER.replace("(200, 404)", "(200,)"), "served no read")
         self.no_verdict(
             KV_SERVER.replace("return status == 204", "return 1 / 0"),
-            "server.py:20: ZeroDivisionError",
+            "server.py:21: ZeroDivisionError",
         )
 
     def test_a_trial_too_short_for_operations(self):

@@ -29,7 +29,8 @@ constexpr std::string_view kEffectNames =
     " nx xx ex px ttl ttlms ttls ttlsec ttlseconds expire expires expiry "
     "expiration expirein expiresin expireat expiresat exptime lease leaseid "
     "ephemeral cond condition precondition ifabsent ifpresent ifexists "
-    "ifnotexists onlyif unless nooverwrite mustexist createonly ";
+    "ifnotexists onlyif unless nooverwrite mustexist createonly exclusive "
+    "conditional ifmatch ifnonematch prevexist append merge dryrun ";
 // These do so if they are off.
 constexpr std::string_view kPermissionNames =
     " overwrite upsert replace create allowoverwrite createifmissing ";
@@ -64,7 +65,8 @@ Evidence EvidenceOf(std::string_view value, const FieldUse& use) {
   const bool is_explained =
       use.meaning.is_metadata || use.meaning.has_result_word ||
       use.meaning.is_success || use.meaning.is_code || use.meaning.is_past ||
-      ListHas(kRemarkNames, name) || FindOutcome(word).has_value();
+      ListHas(kRemarkNames, name) || FindOutcome(word).has_value() ||
+      ListHas(" true yes on ", word);  // Such as `slow`.
   return !is_explained && IsWord(value) ? Evidence::kWord : Evidence::kNone;
 }
 

@@ -220,11 +220,11 @@ Workload Sums(DiskBug bug, bool real_folders = false) {
             return std::make_unique<StoredSum>(storage, bug, real_folders);
           },
       .real_folders = real_folders,
-      .may_skip_power_cuts = true,
       .change_context =
           [](const raft::ConfChangeV2&, Draw& draw) {
             return fmt::format("host{}", draw.Below(100));
-          }};
+          },
+      .may_skip_power_cuts = true};
 }
 
 Workload WithOwnLog(DiskBug bug, bool real_folders = false) {

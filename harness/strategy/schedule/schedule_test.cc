@@ -12,17 +12,24 @@ namespace {
 
 TEST(Schedule, ReadsItsDocumentedText) {
   const Schedule expected = {
-      .cluster = {{.nodes = 5, .drive = 5}, {{"burst", "20"}}},
+      .cluster = {{.nodes = 5, .drive = 5},
+                  {{"burst", "20"}, {"old_changes", "0"}}},
       .segments = {ExplicitSegment(2, "abcdefg\xff"),
                    {FindStrategy("turns"), 7, 8, 900}},
       .liveness_seed = 4,
       .version = 3};
   const std::string text =
-      "raftproof-schedule:3\nnodes=5 drive=5 +burst=20\n"
+      "raftproof-schedule:3\nnodes=5 drive=5 +burst=20 +old_changes=0\n"
       "records:2:0:1:61626364656667ff\nturns:7:8:900\nliveness:4\n";
   EXPECT_EQ(ToText(expected), text);
   EXPECT_EQ(ParseSchedule(text).value(), expected);
   EXPECT_EQ(ParseSchedule("raftproof-schedule:3\r\npct:1:2:3\r\n")->Steps(), 3);
+}
+
+TEST(Schedule, ConvertsTheOptionsOfEarlierReleases) {
+  const auto schedule = ParseSchedule(
+      "raftproof-schedule:3\ndrive=5 +older_leaders=first +judges_reads=1\n");
+  EXPECT_TRUE(ToText(schedule.value()).contains("drive=5 +old_changes=1\n"));
 }
 
 TEST(Schedule, RefusesInvalidText) {

@@ -75,8 +75,8 @@ class InputsTest(SubjectCase):
                          r"(?s)had no input, and need:.*\n  refused_calls_stay_out: a `refuse` event")
 
     def test_a_vote_in_the_status_does_not_check_the_quorum_of_an_election(self):
-        missing = self.missing(fake({"tick": [{"status": {"role": "follower", "term": 1, "vote": 1}}]}),
-                               "--ignore=progress", "--nodes=1")
+        missing = self.missing(fake({"tick": [status("leader", vote=1)]}))
+        self.assertNotIn("one_vote_per_term", missing)
         self.assertIn("granted vote", missing["elections_have_a_quorum"])
 
     def test_one_input_in_any_run_is_enough(self):

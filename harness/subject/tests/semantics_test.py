@@ -308,7 +308,7 @@ class OptionTest(SubjectCase):
         report = json.loads(done.stdout)
         self.assertEqual(report["options"]["mode"], ["slow", "fast"])
         levels = [row["level"] for row in report["invariants"]]
-        self.assertEqual(sorted(levels), ["black-box"] * 10 + ["protocol"] * 14)
+        self.assertEqual(sorted(levels), ["black-box"] * 11 + ["protocol"] * 14)
 
     def test_hello_may_have_a_version(self):
         for version, name, implementation in (

@@ -43,6 +43,9 @@ inline constexpr uint64_t kSnapshotOverheadBytes = 1 << 20;
 inline constexpr uint64_t kSnapshotDataBytesMax =
     (uint64_t{1} << 31) - 1 - kSnapshotOverheadBytes;
 
+// How many results a follower keeps for forwarded calls whose receipts are late.
+inline constexpr size_t kKeptResultsMax = 65'536;
+
 // The default of NodeOptions::admit. A node whose disk fills up would stop.
 inline Result<void> AdmitUnlessLowOnSpace(std::string_view /*command*/,
                                           const LogLoad& load) {

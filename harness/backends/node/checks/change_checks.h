@@ -7,7 +7,7 @@
 #include <string>
 
 #include "harness/backends/node/run_state.h"
-#include "raft/core/raft.h"
+#include "raft/raw_node.h"
 #include "raft/types.h"
 
 namespace harness::node_sim {

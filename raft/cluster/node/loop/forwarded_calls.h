@@ -20,8 +20,6 @@
 
 namespace raft {
 
-inline constexpr size_t kKeptResultsMax = 65'536;
-
 // Belongs to the node's loop.
 class ForwardedCalls final : public AppliedListener {
  public:
