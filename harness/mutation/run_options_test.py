@@ -24,8 +24,8 @@ def run_once(options):
 
 class RunOptions(unittest.TestCase):
     def test_every_run_line_is_accepted_and_passes_without_its_mutant(self):
-        lines = {(*bug.run_options(), *["--set=drive=server"] * bug.needs_servers): name
-                 for name, bug in planted_bugs(ROOT).items() if bug.run_options()}
+        lines = {tuple(bug.run_options()): name
+                 for name, bug in planted_bugs(ROOT).items()}
         self.assertGreater(len(lines), 1)
         for options, name in lines.items():
             with self.subTest(name):
