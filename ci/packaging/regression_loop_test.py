@@ -82,7 +82,7 @@ class RegressionLoopTest(unittest.TestCase):
         self.assertIn(f"first bad commit: {commit}\n", self.shell(0, f"{bisect} --build '{build}'"))
         self.assertIn("`false` fails at", self.shell(2, f"{bisect} --build false"))
         self.assertEqual(self.shell(0, "git status --short; git worktree list").count("\n"), 1)
-        compare = f"$CAMPAIGN pr {tested} {search} --build '{build}' --base"
+        compare = f"$CAMPAIGN pr {tested} {search} --for=30s --build '{build}' --base"
         self.shell(1, f"{compare} HEAD~7")
         self.assertIn("also reproduces on the merge base", self.shell(0, f"{compare} HEAD~1"))
 

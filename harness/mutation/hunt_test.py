@@ -48,6 +48,8 @@ if "--seed" not in words:  # A check of the options.
     sys.exit(0)
 print(*words, file=open(sys.argv[0] + ".log", "a"))
 seed = int(words[words.index("--seed") + 1])
+if "--guide" in words:
+    open(words[words.index("--guide") + 1], "w").write("{{}}")
 report = dict(runs=4, actions=900, violations=[], committed=0, milestones={{}},
               could_reach={{}}, runs_outside_fault_model=0,
               search=dict(verdict="passed", applied_actions=900, ineffective={{}},
@@ -275,7 +277,7 @@ def test_no_options_starts_what_a_default_campaign_starts(fake):
         log = fake.folder / "bad.log"
         lines = log.read_text().splitlines()
         log.unlink()
-        return {re.sub(r"--(seed|for|actions|runs|out) \S+", "", line)
+        return {re.sub(r"--(seed|for|actions|runs|out|guide) \S+", "", line)
                 for line in lines if "--discovery" in line}
 
     with mock.patch("sys.argv", ["ci/hunt", "--no-options"]):
@@ -289,7 +291,7 @@ def test_no_options_starts_what_a_default_campaign_starts(fake):
         (ROOT / "ci/campaign", "--program", fake.folder / "bad", "--store",
          fake.folder / "store", "--actions", "18000", "--for", "500s",
          "--until-violation"), check=True, capture_output=True)
-    assert hunted == started() and len(hunted) == 3, hunted
+    assert hunted == started() and len(hunted) == 4, hunted
 
 
 @with_fake
