@@ -27,8 +27,8 @@ TEST(SearchRecord, APassNeedsHalfOfItsHistoriesDecided) {
 TEST(SearchRecord, AFailureListsMissingInputsOnceARunHasPassed) {
   SearchRecord record;
   record.violations = 1;
-  const RunCoverage run = {
-      .missing_inputs = MissingInputs{{"one_vote_per_term", "a vote"}}};
+  const RunCoverage run = {.missing_inputs =
+                               MissingInputs{{"one_vote_per_term", "a vote"}}};
   record.coverage.Add(run);
   EXPECT_THAT(Judge(record).ignored, testing::IsEmpty());
   record.coverage.Add(run);
