@@ -82,6 +82,8 @@ class Campaign {
     Work(*backend, watchdog);
     watchdog.reset();
     threads.clear();
+    if (result_.record.doubts.empty())
+      result_.record.doubts = (*backend)->Doubts();
     return Finish();
   }
 

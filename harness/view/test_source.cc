@@ -76,12 +76,18 @@ std::string TestSourceOf(const Trace& trace, const Frames& frames,
       comments[step.folded_from != 0 ? step.folded_from : step.number] =
           story[i];
   }
+  text += "  int skipped = 0;\n";
   for (size_t i = 0; i < trace.actions.size(); ++i) {
     text += CommentLines("  ", comments[i + 1]);
-    text += fmt::format("  cluster.Try(\"{}\");\n",
+    text += fmt::format("  skipped += !cluster.Try(\"{}\");\n",
                         Describe(trace.actions[i], ActionsOf(trace)));
   }
-  return text + "}\n";
+  return text +
+         fmt::format(
+             "  if (HasFailure()) return;\n"
+             "  EXPECT_LE(skipped, {}) << \"The test is stale. If it still "
+             "fails with its bug, raise this number.\";\n}}\n",
+             trace.accepted_no_ops.value_or(trace.no_ops));
 }
 
 }  // namespace harness

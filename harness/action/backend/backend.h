@@ -85,7 +85,7 @@ class Backend {
   virtual NoEffect IneffectiveSettings(const Cluster& /*cluster*/) const {
     return {};
   }
-  // Why no search can pass on this machine, a line each.
+  // Why its runs so far cannot earn a pass on this machine, a line each.
   virtual std::vector<std::string> Doubts() const { return {}; }
   // True if the user's code does not supply what the invariant needs.
   virtual bool Lacks(std::string_view /*invariant*/) const { return false; }

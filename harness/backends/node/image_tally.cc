@@ -22,6 +22,13 @@ void KeepFailingImage(const std::string& key, const FolderImage& image) {
   image_tally.failing.try_emplace(key, image);
 }
 
+bool MostImagesWereDiscarded() {
+  constexpr uint64_t kImagesMin = 10;
+  const std::scoped_lock lock(tally_mutex);
+  return image_tally.images >= kImagesMin &&
+         2 * image_tally.discarded > image_tally.images;
+}
+
 ImageTally TakeImageTally() {
   const std::scoped_lock lock(tally_mutex);
   return std::exchange(image_tally, {});

@@ -19,6 +19,8 @@ struct ImageTally {
 
 void CountImage(bool discarded);
 void KeepFailingImage(const std::string& key, const FolderImage& image);
+// True if the tally has enough images to tell, and most were discarded.
+bool MostImagesWereDiscarded();
 // Returns the tally since the last call.
 ImageTally TakeImageTally();
 

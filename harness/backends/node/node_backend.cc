@@ -14,6 +14,7 @@
 #include "harness/backends/node/calls_only/sequences.h"
 #include "harness/backends/node/cluster_host.h"
 #include "harness/backends/node/folder_image.h"
+#include "harness/backends/node/image_tally.h"
 #include "harness/backends/node/scaled_limits.h"
 #include "harness/backends/node/settings.h"
 #include "harness/backends/node/workload_files.h"
@@ -186,6 +187,11 @@ class NodeBackend final : public Backend {
 
   std::vector<std::string> Doubts() const override {
     const Workload& workload = workloads_.front();
+    if (workload.real_folders && MostImagesWereDiscarded()) {
+      return {
+          "most crash images were discarded, because the folder kept changing. "
+          "Let the store's own threads pause between its calls"};
+    }
     if (!workload.real_folders || workload.open == nullptr ||
         workload.may_skip_power_cuts) {
       return {};

@@ -34,9 +34,11 @@ bool Passes(bool log_alone, bool real, uint64_t runs) {
     return SqliteLog::Open(locate(storage), executor);
   };
   if (log_alone) {
-    const harness::ConformanceResult result =
-        harness::CheckLogStore(open_log, {.real_folder = real, .runs = runs});
-    return result.failures.empty();
+    // The run on the simulated disk has power cuts on every machine.
+    const harness::ConformanceResult result = harness::CheckLogStore(
+        open_log,
+        {.real_folder = real, .runs = runs, .may_skip_power_cuts = true});
+    return static_cast<bool>(result);
   }
   const auto open_state = [&](const harness::NodeStorage& storage) {
     return SqliteState::Open(locate(storage));

@@ -13,6 +13,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/backends/node/image_tally.h"
 #include "harness/backends/node/workload_files.h"
 #include "harness/node_sim/simulation.h"
 #include "raft/cluster/node/disk_log.h"
@@ -315,6 +316,18 @@ TEST(OwnStorageDeathTest, IsInconclusiveWhereNoPowerCutShows) {
   };
   EXPECT_EXIT(search(), testing::ExitedWithCode(0),
               "inconclusive.*Workload::may_skip_power_cuts");
+}
+
+TEST(OwnStorage, IsInconclusiveIfMostImagesAreDiscarded) {
+  Workload workload = Sums(DiskBug::kNone, /*real_folders=*/true);
+  EXPECT_TRUE(Simulate(workload, {.runs = 1}));
+  // In place of a store whose threads never pause.
+  workload.command = [draw_command = workload.command](Draw& draw) {
+    for (int i = 0; i < 1000; ++i) node_sim::CountImage(/*discarded=*/true);
+    return draw_command(draw);
+  };
+  EXPECT_THAT(Simulate(workload, {.runs = 1}).error,
+              HasSubstr("most crash images were discarded"));
 }
 
 TEST(OwnStorage, AFailingImageIsKept) {
