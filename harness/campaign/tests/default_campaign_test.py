@@ -120,11 +120,11 @@ class DefaultCampaignTest(unittest.TestCase):
         self.assertNotIn("leader elected", run["not_reached"])
         self.assertIn("pct", run["engines_not_run"])
         text = self.campaign(*words).stdout
-        first = run["left_out_by_backend"]["node"]["not_reached"][0]
-        self.assertRegex(text, rf"Coverage goals not reached \(node\): {first}.*\n(  .*\n)*  .* and \d+ more\n")
         self.command("report", "--store", self.store)
         report = self.store / "report"
         view = json.loads((report / "report.json").read_text())
+        first = view["left_out_by_backend"]["node"]["not_reached"][0]
+        self.assertRegex(text, rf"Coverage goals not reached \(node\): {first}.*\n(  .*\n)*  .* and \d+ more\n")
         self.assertIn(goal, view["not_reached"])
         for name in ("report.md", "report.html"):
             self.assertRegex((report / name).read_text(),
