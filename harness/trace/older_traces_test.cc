@@ -20,7 +20,7 @@ std::vector<std::string> IgnoredBy(const std::string& lines,
   const Trace trace =
       ParseTrace("format: 1 " + lines + " subject { " + subject + " }").value();
   EXPECT_EQ(ParseTrace(ToText(trace)).value(), trace);
-  return trace.subject.value().ignore;
+  return trace.subject.value_or(SubjectSettings()).ignore;
 }
 
 std::string Violates(const std::string& invariant) {
