@@ -1,4 +1,6 @@
 // Fills in Step::reads.
+#include <algorithm>
+
 #include "harness/action/step_observer.h"
 #include "harness/world/replica_bytes.h"
 
@@ -48,7 +50,9 @@ void StepObserver::ObserveReads(const DrivenMember& replica,
   // Waiting reads can be affected by new heartbeats and by commits.
   const bool affects_waiting =
       !memory.waiting.empty() &&
-      (step_.ticks != 0 || step_.after.commit != step_.before.commit);
+      (step_.ticks != 0 || step_.after.commit != step_.before.commit ||
+       std::ranges::count(made, raft::MessageType::kHeartbeat,
+                          &raft::Message::type) != 0);
   if (steps_down || affects_waiting) Reads();
   for (const CallId& call : output_.reads) {
     Reads().confirmed.push_back({step_.node, call.client, call.sequence});
