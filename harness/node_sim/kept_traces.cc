@@ -69,16 +69,17 @@ std::string KeepCommand(const std::string& trace, const std::string& folder,
                         const std::vector<std::string>& kept) {
   const std::string to =
       ShellWord((fs::path(folder) / FreeName(trace, kept)).string());
-  // Before version 8, Bazel replaces a test's files by an archive.
-  if (const std::string_view zip = Variable("TEST_UNDECLARED_OUTPUTS_ZIP");
-      !zip.empty()) {
-    return fmt::format("unzip -p {} {} | install -D -m 644 /dev/stdin {}",
-                       InWorkspace(zip),
-                       ShellWord(fs::path(trace).filename().string()), to);
-  }
-  const bool is_bazel = !Variable("TEST_UNDECLARED_OUTPUTS_DIR").empty();
-  return fmt::format("install -D -m 644 {} {}",
-                     is_bazel ? InWorkspace(trace) : ShellWord(trace), to);
+  if (Variable("TEST_UNDECLARED_OUTPUTS_DIR").empty())
+    return fmt::format("install -D -m 644 {} {}", ShellWord(trace), to);
+  // Before version 8, Bazel replaces a test's files by an archive, and a test
+  // cannot see whether it will.
+  const fs::path file = trace;
+  return fmt::format(
+      "{{ cat {} 2>/dev/null || unzip -p {} {}; }} | "
+      "install -D -m 644 /dev/stdin {}",
+      InWorkspace(trace),
+      InWorkspace((file.parent_path() / "outputs.zip").string()),
+      ShellWord(file.filename().string()), to);
 }
 
 }  // namespace harness
