@@ -20,7 +20,7 @@ import sys
 import termios
 
 from harness.support.case_filter import STATISTICS, selected
-from harness.support.stored_traces import is_of_servers
+from harness.support.stored_traces import facts, flaws, is_of_servers, is_of_the_node, why_unfit
 
 RAFTPROOF = sys.argv[1]
 PLANTED = sys.argv[2]
@@ -423,13 +423,47 @@ def says_where_a_replay_contradicts_the_trace():
         assert said in report["contradictions"], report
 
 
+def prints_the_facts_of_a_trace_however_it_is_formatted():
+    trace = TEMPORARY / "facts.textproto"
+    trace.write_text("""format:1 strategy:'calm' setup<value:5 name:'drive'>
+        actions:[{verb:TICK node:1},{verb:MEND}] fingerprints:7 fingerprints:8
+        subject{name:'x' without:'y' options{name:'size' value:'2'}} isolation_ms:9
+        violation{invariant:'progress'} milestones{name:'a' count:1} accepted_no_ops:0""")
+    recorded = facts(RAFTPROOF, trace)
+    assert is_of_the_node(recorded) and recorded.pop("settings")["size"] == "2", recorded
+    assert recorded == {
+        "actions": 2, "strategy": "calm", "invariant": "progress", "fingerprints": 2,
+        "goals": ["a"], "no_ops": 0, "accepted_no_ops": 0, "isolated": True,
+        "subject": "x", "without": ["y"]}, recorded
+    trace.write_text("format: 1 actions {")
+    expect(raftproof("replay", trace, "--facts"), 2, "truncated")
+
+
+def copies_a_trace_without_its_fingerprints_or_with_its_goals():
+    copy, kept = TEMPORARY / "stripped.textproto", TEMPORARY / "kept.textproto"
+    recorded = facts(RAFTPROOF, falling())
+    assert recorded["fingerprints"] and recorded["goals"], recorded
+    expect(raftproof("replay", falling(), "--strip", copy), 0, "")
+    assert facts(RAFTPROOF, copy) == recorded | {"fingerprints": 0, "goals": [], "no_ops": 0}
+    expect(raftproof("replay", copy, "--keep", kept), 1, f"{recorded['invariant']} violated")
+    assert not kept.exists()
+    copy.write_text("""format: 1 actions { verb: TIMEOUT node: 1 } actions { verb: RESTART node: 1 }
+        actions { verb: SETTLE } fingerprints: [1, 2, 3] milestones { name: "disk full" count: 1 }""")
+    report = json.loads(raftproof("replay", copy, "--keep", kept, "--json")[1])
+    assert report["recorded"]["goals"] == ["disk full"] and not why_unfit(report), report
+    report = json.loads(raftproof("replay", kept, "--json")[1])
+    assert "leader elected" in report["recorded"]["goals"] and not [*flaws(report)], report
+    assert report["recorded"]["no_ops"] == 1, report
+    expect(raftproof("replay", copy, "--keep", TEMPORARY / "none/kept"), 2, "none/kept")
+
+
 # Another environment moves the stack and, with it, what addresses are.
 def two_processes_give_the_same_fingerprints_at_every_step():
     other = dict(os.environ, SOMETHING="x" * 4097, MALLOC_PERTURB_="85")
     steps = 0
     # A trace of servers takes up to seconds, so the first one is the sample.
     slow = [name for name in FILES
-            if is_of_servers(pathlib.Path(name).read_text(errors="replace"))]
+            if name.endswith(".textproto") and is_of_servers(facts(RAFTPROOF, name))]
     for name in FILES:
         if name in slow[1:] and not STATISTICS:
             continue
@@ -578,6 +612,7 @@ def needs_only_what_a_campaign_installs():
 def main():
     tests = (a_count_is_compared_only_for_the_search_that_it_describes,
              a_count_of_other_semantics_is_only_a_warning,
+             copies_a_trace_without_its_fingerprints_or_with_its_goals,
              each_help_lists_its_own_exit_codes,
              every_report_states_that_a_run_is_outside_the_fault_model,
              explains_to_programs,
@@ -591,6 +626,7 @@ def main():
              minimizing_that_is_interrupted_ends_with_what_it_has,
              named_values_give_the_same_runs_as_numbers,
              needs_only_what_a_campaign_installs,
+             prints_the_facts_of_a_trace_however_it_is_formatted,
              prints_what_pct_guarantees_at_the_depth_that_is_chosen,
              reads_all_logs_of_a_cluster_that_ran_on_one_machine,
              replays_and_minimizes_what_fuzzers_leave,

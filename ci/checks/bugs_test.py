@@ -1,4 +1,4 @@
-"""Checks the mutants in corpus/bugs/.
+"""Checks the mutants in corpus/bugs/: bugs_test.py RAFTPROOF
 
 Every patch applies and has a valid header. Every invariant is the first to
 detect some mutant. The stored results (scoreboard.json, chaos.json) agree with
@@ -9,10 +9,10 @@ import json
 import re
 import sys
 
-from ci.checks.root_argument import root_argument
 from harness.mutation import catalogue
 from harness.mutation.planted_bugs import planted_bugs
-from harness.support.stored_traces import is_of_the_node
+from harness.support.paths import ROOT
+from harness.support.stored_traces import facts, is_of_the_node
 
 BUGS_MIN = 75
 DOOR_ACTIONS_MAX = 30
@@ -37,18 +37,15 @@ def unproven(root, bugs):
         yield f"a mutant expects {name}, which is not in invariants/all.cc"
 
 
-def has_door(root, name):
-    """Whether a trace of a bug is so short that only the search is missing."""
+def is_shown_by_trace(root, name):
+    """Whether a trace of the bug is so short that only the search is missing, or
+    a long search of the node has left it."""
     trace = root / f"corpus/traces/{name}.textproto"
-    return (trace.exists() and
-            trace.read_text().count("\nactions") <= DOOR_ACTIONS_MAX)
-
-
-def has_searched_trace(root, name):
-    """Whether a long search of the node has left a trace of the bug."""
-    trace = root / f"corpus/traces/{name}.textproto"
-    text = trace.read_text() if trace.exists() else ""
-    return is_of_the_node(text) and "\nstrategy: " in text
+    if not trace.exists():
+        return False
+    recorded = facts(sys.argv[1], trace)
+    return recorded["actions"] <= DOOR_ACTIONS_MAX or (
+        is_of_the_node(recorded) and bool(recorded["strategy"]))
 
 
 def unshown(root, bugs, board):
@@ -63,8 +60,7 @@ def unshown(root, bugs, board):
         rows = board[name]["engines"].values()
         fell = {row["invariant"] for row in rows if row["found"]}
         # A search can violate another invariant first.
-        if board[name].get("trace") and (
-                fell or has_door(root, name) or has_searched_trace(root, name)):
+        if board[name].get("trace") and (fell or is_shown_by_trace(root, name)):
             fell.add(board[name]["trace"])
         if not bug.equivalent and bug.header.get("invariant") not in fell:
             shown = " and ".join(sorted(fell)) or "none"
@@ -89,7 +85,7 @@ def unfired(bugs, found):
 
 
 def main():
-    root = root_argument(__doc__)
+    root = ROOT
     bugs = planted_bugs(root)
     wrong = []
     for bug in bugs.values():

@@ -13,6 +13,7 @@ import unittest
 
 from harness.campaign.report.estimate import interval
 from harness.support.paths import ROOT
+from harness.support.stored_traces import facts
 
 NUMBER = re.compile(r"\d+(?:[,.]\d+)*")
 LINK_TARGET = re.compile(r"\]\([^)]*\)")
@@ -58,8 +59,7 @@ def bugs_by_origin():
     counts = collections.Counter()
     for entry in (ROOT / "docs/bugs-found.md").read_text().split("\n### ")[1:]:
         traces = re.findall(r"`(corpus/subjects/\S+\.textproto)`", entry)
-        searched, = {"\nstrategy: " in (ROOT / trace).read_text()
-                     for trace in traces}
+        searched, = {bool(facts(sys.argv[1], ROOT / trace)["strategy"]) for trace in traces}
         assert searched != ("scripted" in entry), entry
         counts["search" if searched else "script"] += 1
     return counts

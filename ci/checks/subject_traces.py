@@ -25,7 +25,6 @@ from typing import Any
 from harness.campaign.build import built_program
 from harness.campaign.store import Refused
 from harness.support.paths import ROOT
-from harness.support.stored_traces import stripped
 
 CORPUS = ROOT / "corpus/subjects"
 PAGE = ROOT / "docs/bugs-found.md"
@@ -65,7 +64,8 @@ def read_index(folder: pathlib.Path) -> list[Row]:
 
 
 def without_one_action(trace: str) -> Iterator[str]:
-    trace = ACTION_COUNT.sub("", stripped(trace))
+    """`trace` is a result of Checker.stripped."""
+    trace = ACTION_COUNT.sub("", trace)
     for action in ACTION.finditer(trace):
         yield trace[:action.start()] + trace[action.end():]
 
@@ -75,6 +75,14 @@ class Checker:
     program: pathlib.Path
     subject: str  # The adapter's command.
     page: str
+
+    def stripped(self, trace: pathlib.Path) -> str:
+        """Without fingerprints, and with one action per line. Raises Failure."""
+        done = subprocess.run((self.program, "replay", trace, "--strip", "/dev/stdout"),
+                              text=True, capture_output=True, check=False)
+        if done.returncode:
+            raise Failure(f"replay failed: {done.stderr.strip()}")
+        return done.stdout
 
     def replay(self, trace: str) -> tuple[int, dict[str, Any]]:
         """Returns the exit code and the violation, which may be empty."""
@@ -88,13 +96,13 @@ class Checker:
 
     def check(self, row: Row) -> str:
         """Returns a description of the trace. Raises Failure."""
-        trace = row.trace.read_text()
+        trace = self.stripped(row.trace)
         length = len(ACTION.findall(trace))
         if length > row.actions_max:
             raise Failure(f"{length} actions, {row.actions_max} allowed")
         if f"{row.trace.parent.name}/{row.trace.name}" not in self.page:
             raise Failure(f"{PAGE.relative_to(ROOT)} does not list it")
-        code, violation = self.replay(trace)
+        code, violation = self.replay(row.trace.read_text())
         if violation.get("invariant") != row.invariant:
             raise Failure(f"expected {row.invariant}, got "
                           f"{violation.get('invariant', 'no violation')}")

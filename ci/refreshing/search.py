@@ -3,14 +3,11 @@
 import itertools
 import os
 import pathlib
-import re
 from collections.abc import Iterator, Sequence
 
 from harness.mutation.mutant_programs import Raftproof
-from harness.support.stored_traces import is_of_servers, is_of_the_node
+from harness.support.stored_traces import Facts, is_of_servers, is_of_the_node
 
-SETTING = re.compile(r'^(?:setup|  options) {\s*name: "(\w+)"\s*(?:(?:value|is): "?([^"\s]*)"?\s*)?}',
-                     re.MULTILINE)
 SEEDS_PER_SLICE = 1_000_000
 
 
@@ -19,9 +16,9 @@ def cpu_seconds() -> float:
     return sum(os.times()[:4])
 
 
-def settings_of(trace: str) -> list[str]:
+def settings_of(trace: Facts) -> list[str]:
     """Options of `raftproof run` for the trace's cluster, with any jitter."""
-    return [f"--set={name}={value or 0}" for name, value in SETTING.findall(trace)
+    return [f"--set={name}={value}" for name, value in trace["settings"].items()
             if name != "jitter_seed"]
 
 
@@ -35,7 +32,7 @@ class Search:
     def time_left(self) -> str:
         return f"{max(round(self.end - cpu_seconds()), 1)}s"
 
-    def failures(self, trace: str, invariant: str,
+    def failures(self, trace: Facts, invariant: str,
                  options: Sequence[str] | None = None) -> Iterator[pathlib.Path]:
         """Yields failing runs, in turns on the trace's cluster and with `options`."""
         choices = [["--set=drive=server"] if is_of_servers(trace) else settings_of(trace)]

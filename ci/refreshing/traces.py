@@ -4,6 +4,7 @@ import itertools
 import pathlib
 import re
 import shutil
+import subprocess
 import tempfile
 from collections.abc import Iterable
 
@@ -14,7 +15,6 @@ from harness.mutation.mutant_programs import NoReport, Raftproof
 from harness.mutation.planted_bugs import PlantedBug
 from harness.mutation.regression_traces import is_inside, why_not_violated
 from harness.support import stored_traces
-from harness.support.stored_traces import length
 
 SEARCH_SECONDS = 60
 COMMENTS = re.compile(r"\A(#.*\n)*")
@@ -27,6 +27,7 @@ class Traces:
                  traces: Iterable[pathlib.Path]) -> None:
         self.changes, self.library = changes, library
         self.problems: dict[pathlib.Path, str] = {}  # Empty for a sound trace.
+        self.recorded: dict[pathlib.Path, stored_traces.Facts] = {}
         self.reached: set[str] = set()  # The goals of all traces.
         for trace in traces:
             try:
@@ -34,8 +35,8 @@ class Traces:
             except NoReport as error:
                 changes.failures.append(f"{name_of(trace)}: {error}")
                 continue
-            self.problems[trace] = "; ".join(
-                stored_traces.problems(trace.read_text(), report, is_inside(trace)))
+            self.recorded[trace] = report["recorded"]
+            self.problems[trace] = "; ".join(stored_traces.flaws(report, is_inside(trace)))
             self.reached |= {goal for goal, count in report["milestones"].items() if count}
             if report["violation"]:
                 changes.failures.append(f"{name_of(trace)}: {self.problems[trace]}")
@@ -52,7 +53,7 @@ class Traces:
             search = Search(mutant, pathlib.Path(folder), SEARCH_SECONDS)
             try:
                 for failure in itertools.chain([] if unproven else [trace], search.failures(
-                        trace.read_text(), invariant, bug.run_options())):
+                        self.recorded[trace], invariant, bug.run_options())):
                     short = search.minimized(failure)
                     reason = why_not_violated(mutant, short, invariant) or self.adopt(trace, short)
                     if not reason or self.changes.failures:
@@ -64,42 +65,44 @@ class Traces:
 
     def adopt(self, trace: pathlib.Path, candidate: pathlib.Path) -> str | None:
         """Replaces the trace, or returns why the candidate is no substitute."""
-        old, new = trace.read_text(), candidate.read_text()
-        report = self.library.report("replay", "--ignore-fingerprints", candidate)
+        old, new = self.recorded[trace], candidate.with_name("kept.textproto")
+        report = self.library.report("replay", candidate, "--keep", new)
         if report["violation"] and not report["outside_fault_model"]:
             OUT.mkdir(parents=True, exist_ok=True)
             self.changes.failures.append(
                 f"the library violates {report['violation']['invariant']}: ci/raftproof "
                 f"replay --ignore-fingerprints {shutil.copy(candidate, OUT / trace.name)}")
-        if why := stored_traces.why_not_kept(new, report, is_inside(trace), max(
-                length(old), stored_traces.KEPT_ACTIONS_MAX)):
+        if why := stored_traces.why_unfit(report, is_inside(trace), max(
+                old["actions"], stored_traces.KEPT_ACTIONS_MAX)):
             return why
-        if lost := [goal for goal in stored_traces.goals(old)
+        if lost := [goal for goal in old["goals"]
                     if goal not in self.reached and not report["milestones"].get(goal)]:
             return f"no trace would reach these goals: {', '.join(lost)}"
-        self.replace(trace, stored_traces.named(stored_traces.stripped(new), report))
+        self.replace(trace, new)
         return None
 
-    def replace(self, trace: pathlib.Path, new: str) -> None:
+    def replace(self, trace: pathlib.Path, new: pathlib.Path) -> None:
         """Keeps the comments at the top of the file."""
         old = trace.read_text()
         comments = old.removesuffix(COMMENTS.sub("", old))
-        self.changes.propose(trace, comments + COMMENTS.sub("", new),
-                             f"{length(old)} -> {length(new)} actions")
+        before, after = (stored_traces.facts(self.library.path, one)["actions"] for one in (trace, new))
+        self.changes.propose(trace, comments + COMMENTS.sub("", new.read_text()),
+                             f"{before} -> {after} actions")
 
     def refresh_long(self, trace: pathlib.Path, program: Raftproof) -> None:
         """For an input of the minimizer, which must fail on `program` as it is."""
-        text = trace.read_text()
-        invariant = stored_traces.field(text, "invariant") or trace.stem
+        invariant = stored_traces.facts(self.library.path, trace)["invariant"] or trace.stem
         if not (why := why_not_violated(program, trace, invariant)):
             return
         say(f"  {trace.stem}: {why}")
         with tempfile.TemporaryDirectory() as folder:
             search = Search(program, pathlib.Path(folder), SEARCH_SECONDS)
             try:
-                for failure in search.failures(text, invariant):
-                    if length(failure.read_text()) > 100:
-                        self.replace(trace, stored_traces.stripped(failure.read_text()))
+                recorded = program.report("replay", "--ignore-fingerprints", trace)["recorded"]
+                for failure in search.failures(recorded, invariant):
+                    if stored_traces.facts(program.path, failure)["actions"] > 100:
+                        subprocess.run((program.path, "replay", failure, "--strip", failure), check=True)
+                        self.replace(trace, failure)
                         return
             except NoReport as error:
                 why += f"; {error}"

@@ -13,7 +13,7 @@ import tempfile
 from harness.campaign.build import RAFTPROOF, SERVER_SIMULATION, built_program
 from harness.campaign.engines import targets
 from harness.campaign.engines.fuzzers import Fuzzer
-from harness.campaign.program import Program, needs_servers
+from harness.campaign.program import Program
 from harness.campaign.store import Refused
 from harness.campaign.subject import SubjectProgram, printable
 from harness.support.paths import CACHE, ROOT
@@ -156,12 +156,12 @@ def program_at(tree, commit, label):
         raise Unbuilt(str(refused)) from None
 
 
-def falls_at(tree, commit, record, path):
+def falls_at(tree, commit, record, path, current):
     """Whether a trace or an input of a fall falls with what is built of this
-    commit. Raises Unbuilt."""
+    commit. `current` is the Program that reads a trace. Raises Unbuilt."""
     if record["kind"] == "schedule":
         # As for tests, whose builds a cache may have.
-        label = SERVER_SIMULATION if needs_servers(path) else RAFTPROOF
+        label = SERVER_SIMULATION if current.needs_servers(path) else RAFTPROOF
         program = program_at(tree, commit, label)
         return falls_with(program, path, record["signature"].split(":")[0])
     if not hasattr(tree, "built"):

@@ -8,9 +8,10 @@ from collections.abc import Sequence
 from typing import Any
 
 from harness.campaign import falls, goals, occurrences, runs, seeds
-from harness.campaign.fixes import Status, backend_of, text_of_traces
+from harness.campaign.fixes import Status, backend_of, facts_of_traces
 from harness.campaign.store import Store
 from harness.support import units
+from harness.support.stored_traces import Facts
 
 Record = dict[str, Any]
 FINDS = 4
@@ -18,7 +19,6 @@ ACTIONS_MIN = 10_000  # One lucky find says little.
 UNKNOWN_ACTIONS = 100_000  # For a find of which no record remains.
 # A search draws these values by itself.
 DRAWN = re.compile(r"nodes=[1-5]|drive=.*")
-RECORDED = re.compile(r'name: "(\w+)"\s+(?:value|is): "?(\w+)')
 
 
 def settings_of(words: Sequence[str]) -> argparse.Namespace:
@@ -32,10 +32,10 @@ def settings_of(words: Sequence[str]) -> argparse.Namespace:
     return parser.parse_known_args(words)[0]
 
 
-def why_not_admitted(options: Sequence[str], record: Record, trace: str, is_subject: bool) -> str:
+def why_not_admitted(options: Sequence[str], record: Record, traces: list[Facts], is_subject: bool) -> str:
     """Why a campaign with these options may be unable to find the trace. May be empty."""
     now, then = settings_of(options), settings_of(shlex.split(falls.sample(record)["command"]))
-    recorded = {f"{name}={value}" for name, value in RECORDED.findall(trace)}
+    recorded = {f"{name}={value}" for trace in traces for name, value in trace["settings"].items()}
     for one in now.set:
         if one not in {*then.set, *recorded, "drive=node"}:
             return f"it was found without {one}"
@@ -59,15 +59,16 @@ def actions_to_find(store: Store, record: Record) -> int:
          for campaign, row in record["sightings"].items()] or [UNKNOWN_ACTIONS]))
 
 
-def why_unsuitable(store: Store, campaign: Any, name: str, record: Record) -> str:
-    run, traces = campaign.record(), text_of_traces(store, name)
+def why_unsuitable(store: Store, campaign: Any, traces: list[Facts], record: Record) -> str:
+    run = campaign.record()
     if campaign.failed or 2 * sum(campaign.fallen.values()) >= runs.total(run, "runs") or (
             campaign.plan.until_violation and campaign.fallen):
         return "other failures ended it or most of its runs"
     signature = occurrences.reported(record["signature"])
     for one in goals.LeftOut([run]).facts()["ignored"]:
         if f"{signature} ".startswith((f"{one} ", f"{one}:")) or (
-                one.startswith("--without ") and f'without: "{one.split()[1]}"' not in traces):
+                one.startswith("--without ")
+                and not any(one.split()[1] in trace["without"] for trace in traces)):
             return f"it leaves out {one.removeprefix('--without ')}"
     return why_not_admitted(campaign.plan.options, record, traces, bool(store.subject()))
 
@@ -78,8 +79,9 @@ def confirm(store: Store, program: Any, campaign: Any, statuses: dict[str, Statu
     for name, record in store.falls().items():
         if statuses.get(name) is not Status.INAPPLICABLE or name in campaign.fallen:
             continue
-        if not (why := why_unsuitable(store, campaign, name, record)):
-            actions = campaign.actions_on[backend_of(store, text_of_traces(store, name))]
+        traces = facts_of_traces(store, program, name)
+        if not (why := why_unsuitable(store, campaign, traces, record)):
+            actions = campaign.actions_on[backend_of(store, traces)]
             campaign.note("missed", violation=name, actions=actions)
             later = [run for run in (store.runs() | {campaign.name: campaign.record()}).values()
                      if name in run["missed"] and not falls.occurred_since(record, run["began"])]

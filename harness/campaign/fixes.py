@@ -7,7 +7,7 @@ from typing import Any
 from harness.campaign import falls, occurrences
 from harness.campaign.engines.strategies import CORE, NODE, SERVER
 from harness.campaign.store import Store
-from harness.support.stored_traces import field, is_of_servers, is_of_the_node
+from harness.support.stored_traces import Facts, is_of_servers, is_of_the_node
 
 Record = dict[str, Any]
 
@@ -39,8 +39,7 @@ def replay(program: Any, trace: pathlib.Path, signature: str) -> Status:
         return Status.MASKED
     if report.get("lacks_check"):
         return Status.UNCHECKED
-    recorded = int(field(trace.read_text(errors="replace"), "no_ops") or 0)
-    return Status.INAPPLICABLE if report.get("no_ops", 0) > recorded else Status.PASSES
+    return Status.INAPPLICABLE if report["no_ops"] > report["recorded"]["no_ops"] else Status.PASSES
 
 
 def status_of(store: Store, program: Any, engines: Record, name: str, record: Record) -> Status:
@@ -67,13 +66,13 @@ def status_of(store: Store, program: Any, engines: Record, name: str, record: Re
     return status
 
 
-def text_of_traces(store: Store, name: str) -> str:
-    return "\n".join(path.read_text(errors="replace") for path in store.exhibits(name))
+def facts_of_traces(store: Store, program: Any, name: str) -> list[Facts]:
+    return [facts for path in store.exhibits(name) if (facts := program.recorded(path))]
 
 
-def backend_of(store: Store, traces: str) -> str:
+def backend_of(store: Store, traces: list[Facts]) -> str:
     if store.subject():
         return "subject"
-    if is_of_servers(traces):
+    if any(map(is_of_servers, traces)):
         return SERVER
-    return NODE if is_of_the_node(traces) else CORE
+    return NODE if any(map(is_of_the_node, traces)) else CORE

@@ -10,9 +10,8 @@ from typing import Any
 
 from harness.campaign import falls
 from harness.campaign.engines.strategies import NODE, SERVER, drive_of
-from harness.campaign.fixes import backend_of, text_of_traces
+from harness.campaign.fixes import backend_of, facts_of_traces
 from harness.campaign.store import Store
-from harness.support.stored_traces import field
 
 SIGNIFICANCE = 0.01
 RUNS_MAX = 10**6
@@ -29,13 +28,13 @@ def p_value(before: int, after: int, runs: int) -> float:
                         - log_choose(2 * runs, both)) for k in range(after, min(both, runs) + 1))
 
 
-def options_for(store: Store, name: str, given: Sequence[str]) -> tuple[str, ...]:
+def options_for(store: Store, program: Any, name: str, given: Sequence[str]) -> tuple[str, ...]:
     """The options of `run` with which the violation can occur."""
     options = list(given)
-    traces = text_of_traces(store, name)
+    traces = facts_of_traces(store, program, name)
     if (backend := backend_of(store, traces)) in (NODE, SERVER) and not drive_of(given):
         options += "--set", f"drive={backend}"
-    if field(traces, "isolation_ms"):
+    if any(trace["isolated"] for trace in traces):
         options.append("--isolate")
     return tuple(options)
 

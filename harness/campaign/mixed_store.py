@@ -62,13 +62,12 @@ def only_machine(store: pathlib.Path) -> str | None:
     return programs.pop() or None if len(programs) == 1 else None
 
 
-def is_of(trace: pathlib.Path, sightings: Mapping[str, Record]) -> bool:
+def is_of(recorded: Record | None, sightings: Mapping[str, Record]) -> bool:
     workloads = {workload_in("".join(row["sample"][7:8])) for row in sightings.values()}
-    text = trace.read_text(errors="replace")
-    return any(f'name: "raft::Node with {workload}"' in text for workload in workloads)
+    return recorded is not None and recorded["subject"] in {f"raft::Node with {one}" for one in workloads}
 
 
-def move(store: Store, machine: str, to: Store) -> None:
+def move(store: Store, reader: Any, machine: str, to: Store) -> None:
     """Can be repeated: nothing is removed before it is in the other store."""
     records.write_whole(to.path / STATE_MACHINE, machine + "\n")
     stored = store.runs()
@@ -82,13 +81,14 @@ def move(store: Store, machine: str, to: Store) -> None:
             continue
         # A replay of a shared record does not tell which program it was about.
         record = dict(record, replays={}) if others else record
-        traces = [path for path in store.exhibits(name) if not others or is_of(path, sightings)]
+        traces = [path for path in store.exhibits(name)
+                  if not others or is_of(reader.recorded(path), sightings)]
         for path in traces:
             to.copy_exhibit(name, path, path.read_bytes())
         to.add_fall(dict(record, sightings=sightings))
         rest = {campaign: row for rows in others.values() for campaign, row in rows.items()}
         for path in traces:
-            if not is_of(path, rest):
+            if not is_of(reader.recorded(path), rest):
                 path.unlink()
                 story_of(path).unlink(missing_ok=True)
         file = store.path / f"falls/{falls.name_of(record['signature'])}.json"
@@ -100,9 +100,10 @@ def move(store: Store, machine: str, to: Store) -> None:
         (store.path / f"runs/{name}.json").unlink()
 
 
-def separate(store: Store, keeps: str | None, place: Callable[[str], pathlib.Path]) -> None:
-    """Moves out every state machine but `keeps`. `place` returns its new store."""
+def separate(store: Store, reader: Any, keeps: str | None, place: Callable[[str], pathlib.Path]) -> None:
+    """Moves out every state machine but `keeps`. `place` returns its new store, and
+    `reader` is any Program."""
     with records.locked(store.path / "work/separates"):
         for machine in sorted(programs_in(store.path) - {LIBRARY, keeps}):
-            move(store, machine, Store(place(machine), store.say))
+            move(store, reader, machine, Store(place(machine), store.say))
             store.say(f"moved the results of '{machine}' from {store.path} to {place(machine)}")

@@ -8,16 +8,16 @@ import re
 import shlex
 import signal
 import subprocess
-import tempfile
 from typing import Any
 
 from harness.campaign import called, mixed_store, records
 from harness.campaign.build import server_simulation
 from harness.campaign.store import Refused
+from harness.support import stored_traces
 from harness.support.installation import HAS_CHECKOUT, installed_commit
 from harness.support.paths import ROOT
 from harness.support.ran import call
-from harness.support.stored_traces import field, is_of_servers, is_of_the_node, stripped
+from harness.support.stored_traces import Facts, is_of_servers, is_of_the_node
 
 CALLED = called.RAFTPROOF
 REPLAY_SECONDS = 60
@@ -55,13 +55,6 @@ def build_of(path):
     return {"sum": sum_of(path), "commit": commit()}
 
 
-def needs_servers(word):
-    """Whether an argument of `raftproof` selects drive=server, or is such a trace."""
-    if str(word).endswith(".textproto") and os.path.isfile(word):
-        return is_of_servers(pathlib.Path(word).read_text(errors="replace"))
-    return str(word).endswith(("drive=server", "drive=6"))
-
-
 def last_json(output: bytes) -> Any:
     """A command's report, which a user's code may precede with lines of its own
     before `main`. Raises ValueError."""
@@ -74,6 +67,7 @@ class Program:
     def __init__(self, path):
         self.path = pathlib.Path(path).resolve()
         self.machine = None  # The name of the user's state machine.
+        self.traces: dict[str, Facts | None] = {}  # By their digests.
         self.called = shlex.split(called.from_here(CALLED))[0]
         self.build = build_of(self.path)
         # Its reports say what it was built from.
@@ -120,16 +114,41 @@ class Program:
     def takes(self, command: str, option: str) -> bool:
         return option in self.facts["program"]["options"].get(command, ())
 
+    def require_trace_commands(self) -> None:
+        """An earlier program can only be the base of `pr` or a step of --bisect."""
+        if not self.takes("replay", "--facts"):
+            raise Refused(f"{self.path} is {self.build['version']}, and lacks `replay --facts`; "
+                          "rebuild it with this release")
+
+    def recorded(self, trace: pathlib.Path) -> Facts | None:
+        """What a trace records; None if it is unreadable. Raises Refused."""
+        self.require_trace_commands()
+        if (digest := sum_of(trace)) not in self.traces:
+            try:
+                self.traces[digest] = stored_traces.facts(self.path, trace)
+            except stored_traces.Unreadable:
+                self.traces[digest] = None
+        return self.traces[digest]
+
+    def needs_servers(self, word: object) -> bool:
+        """Whether an argument selects drive=server, or is such a trace. An earlier
+        program cannot tell, and has no server simulation to bring up to date."""
+        if str(word).endswith(".textproto") and os.path.isfile(str(word)):
+            can_tell = not self.machine and self.takes("replay", "--facts")
+            recorded = self.recorded(pathlib.Path(str(word))) if can_tell else None
+            return recorded is not None and is_of_servers(recorded)
+        return str(word).endswith(("drive=server", "drive=6"))
+
     def build_for(self, *words):
         """The build that runs with these arguments. A change of the transport
         alters only the server simulation."""
-        if any(map(needs_servers, words)) and server_simulation(self.path).exists():
+        if any(map(self.needs_servers, words)) and server_simulation(self.path).exists():
             return self.build | build_of(server_simulation(self.path))
         return self.build
 
     def run(self, *words, **options):
         """Under the name that its advice shall have."""
-        if any(map(needs_servers, words)):
+        if any(map(self.needs_servers, words)):
             server_simulation(self.path)
         return subprocess.run((self.called, *map(str, words)), executable=self.path,
                               **options)
@@ -152,11 +171,7 @@ class Program:
         report = self.ask("replay", trace, seconds=REPLAY_SECONDS)
         if not report or not report.get("differs_at"):
             return report
-        with tempfile.TemporaryDirectory() as folder:
-            actions = pathlib.Path(folder, "actions.textproto")
-            actions.write_text(stripped(pathlib.Path(trace).read_text()))
-            again = self.ask("replay", actions, seconds=REPLAY_SECONDS)
-        return again and dict(again, lacks_check=report.get("lacks_check"))
+        return self.ask("replay", trace, "--ignore-fingerprints", seconds=REPLAY_SECONDS)
 
     def fingerprints(self, trace):
         """All states of a replay, as text; None if it refused or took too
@@ -170,10 +185,10 @@ class Program:
             return None
 
     def minimize(self, trace, out):
-        text = trace.read_text(errors="replace")
+        recorded = self.recorded(trace)
         words = "minimize", trace, "--out", out
         # A trace of the node would take minutes, and leave no result in time.
-        is_slow = is_of_the_node(text) or is_of_servers(text) or field(text, "isolation_ms")
+        is_slow = recorded and (is_of_the_node(recorded) or is_of_servers(recorded) or recorded["isolated"])
         if not is_slow and (report := self.ask(*words, seconds=MINIMIZE_SECONDS)):
             return report
         # A long liveness phase makes a trace of the core slow too.

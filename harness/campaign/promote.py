@@ -5,7 +5,8 @@ import re
 import shutil
 import sys
 
-from harness.support.stored_traces import TRACES, is_mostly_skipped, named, stripped
+from harness.campaign.program import REPLAY_SECONDS
+from harness.support.stored_traces import TRACES, is_mostly_skipped
 
 FALLS = "the violation still reproduces; fix it before using --promote"
 
@@ -15,9 +16,9 @@ class Unfit(Exception):
 
 
 def promote_trace(program, trace, as_name, folder=None):
-    """Returns the file. Raises Unfit."""
+    """Returns the file. Raises Unfit or Refused."""
+    program.require_trace_commands()
     report = program.replay(trace)
-    text = trace.read_text()
     if report is None:
         raise Unfit("the trace cannot be replayed")
     if report["violation"]:
@@ -26,12 +27,13 @@ def promote_trace(program, trace, as_name, folder=None):
     to = folder / f"{as_name}.textproto"
     if to.exists():
         raise Unfit(f"{to.name} already exists; choose another name with --as")
-    text = named(stripped(text), report)
-    if is_mostly_skipped(text, report):
-        text += f"accepted_no_ops: {report['no_ops']}\n"
+    program.ask("replay", trace, "--keep", to, seconds=REPLAY_SECONDS)
+    if not to.exists():
+        raise Unfit(f"`replay --keep` did not write {to}")
+    if is_mostly_skipped(report):
+        to.write_text(to.read_text() + f"accepted_no_ops: {report['no_ops']}\n")
         print(f"{report['no_ops']} of the actions do not apply after the fix. Put the bug "
               "back to check that the trace still fails.", file=sys.stderr)
-    to.write_text(text)
     return to
 
 

@@ -11,7 +11,7 @@ from harness.compat import campaign_store, subjects
 from harness.compat.programs import Programs
 from harness.compat.releases import FIXTURES
 from harness.support.paths import ROOT
-from harness.support.stored_traces import is_of_servers, is_of_the_node
+from harness.support.stored_traces import facts, is_of_servers, is_of_the_node
 
 RECORD = ROOT / "corpus/compat/replays.txt"
 HEAD = "# Written by ci/refresh: each released trace, its verdict, and how many fingerprints agree.\n"
@@ -30,10 +30,10 @@ class Replay:
 
 
 def replay(programs: Programs, folder: pathlib.Path, name: str, *options: str) -> Replay:
-    """Raises AssertionError if the trace does not open."""
-    text = (folder / name).read_text()
-    backend = ("node" if is_of_the_node(text) or is_of_servers(text) else
-               "subject" if "\nsubject {" in text else "core")
+    """Raises Unreadable or AssertionError if the trace does not open."""
+    recorded = facts(programs.path("raftproof"), folder / name)
+    backend = ("node" if is_of_the_node(recorded) or is_of_servers(recorded) else
+               "core" if recorded["subject"] is None else "subject")
     if backend == "subject":
         options += ("--subject", subjects.command("stalling" if "campaign" in name else "tinyraft"))
     program = ("broken_bank" if "/bank." in name else
@@ -42,7 +42,9 @@ def replay(programs: Programs, folder: pathlib.Path, name: str, *options: str) -
     if done.returncode not in (0, 1, 3):
         raise AssertionError(f"{name}: exit code {done.returncode}: {done.stderr}")
     report = json.loads(done.stdout)
-    violation, actions = report["violation"], len(re.findall(r"(?m)^actions ", text))
+    # This count checks the program's parser, so it does not come from the program.
+    actions = len(re.findall(r"(?m)^actions ", (folder / name).read_text()))
+    violation = report["violation"]
     return Replay(
         backend, violation["invariant"] if violation else PASSES, report["fingerprints_agreed"],
         whole=report["actions_in_trace"] == actions and not report["differs_at"]

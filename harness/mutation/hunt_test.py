@@ -26,7 +26,7 @@ import json, os, sys
 words = sys.argv[1:]
 if words in (["--version"], ["explain", "--json"]):
     print(json.dumps({"strategies": [{"name": "swarm"}, {"name": "pct"}],
-                      "program": {"stop_signal": "SIGTERM", "options": {}}}))
+                      "program": {"stop_signal": "SIGTERM", "options": {"replay": ["--facts"]}}}))
     sys.exit(0)
 """
 # Takes --seed and --out as `raftproof run` does, and falls at seed 3; `replay`

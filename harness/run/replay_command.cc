@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <system_error>
+#include <utility>
 #include <vector>
 
 #include "harness/flags/called.h"
@@ -19,6 +20,7 @@
 #include "harness/run/commands.h"
 #include "harness/run/inspection.h"
 #include "harness/run/subject_search.h"
+#include "harness/run/trace_facts_command.h"
 #include "harness/run/watched_trace.h"
 #include "harness/trace/backend_flags_command.h"
 #include "harness/trace/regression.h"
@@ -44,6 +46,9 @@ struct Options : InspectionOptions {
   bool accept = false;
   uint64_t other_seeds = 100;
   bool json = false;
+  bool facts = false;
+  std::string strip;  // Files to write.
+  std::string keep;
   std::string command;  // The command line, for a crash report.
   BackendFlags subject;
 };
@@ -99,7 +104,7 @@ void ShowChange(const Options& options, Trace trace,
 // Nothing but the contradictions depends on why the trace was made.
 void ShowJson(const Trace& trace, const ReplayResult& result,
               const std::vector<std::string>& contradictions,
-              nlohmann::json report = {}) {
+              nlohmann::json report) {
   report["actions"] = result.actions;
   report["outside_fault_model"] = OutsideFaultModel(trace.setup);
   report["strategy"] = trace.strategy;
@@ -195,7 +200,8 @@ int Refuse(const raft::Error& error) {
   return 2;
 }
 
-int RunRegression(const Options& options, const Trace& trace) {
+int RunRegression(const Options& options, const Trace& trace,
+                  nlohmann::json report) {
   using Verdict = Regression::Verdict;
   const std::optional<raft::Error>& error = trace.backend->error();
   Regression regression =
@@ -215,7 +221,6 @@ int RunRegression(const Options& options, const Trace& trace) {
   const SearchRecord record = RecordOf(trace, regression);
   const SearchVerdict verdict = Judge(record);
   if (options.json) {
-    nlohmann::json report;
     report["regression"] = {{"verdict", NameOf(regression.verdict)},
                             {"seeds", regression.seeds},
                             {"jitter_seed", regression.jitter_seed},
@@ -258,22 +263,39 @@ int Replay(Options& options) {
                options.path, trace->actions.size());
     return 2;
   }
-  const std::optional<invariants::Violation> recorded = trace->violation;
+  if (options.facts) {
+    PrintJson(FactsOf(*trace));
+    return 0;
+  }
+  if (!options.strip.empty()) {
+    const auto written = WriteTrace(options.strip, Stripped(*trace));
+    return written ? 0 : Refuse(written.error());
+  }
+  Trace recorded = *trace;
   const auto attached = options.subject.Attach(*trace);
   if (!attached) return Refuse(attached.error());
+  recorded.backend = trace->backend;
+  const nlohmann::json report = {{"recorded", FactsOf(recorded)}};
   if (options.regression || options.accept) {
-    trace->violation = recorded;  // Also with other options, such as --ignore.
+    // Also with other options, such as --ignore.
+    trace->violation = recorded.violation;
     trace->fingerprints.clear();
-    return RunRegression(options, *trace);
+    return RunRegression(options, *trace, report);
   }
+  if (!options.keep.empty()) *trace = Stripped(*std::move(trace));
   if (options.ignore_fingerprints) trace->fingerprints.clear();
   const raft::Result<ReplayResult> inspected = Inspect(*trace, options);
   if (!inspected) return Refuse(inspected.error());
   const ReplayResult& result = *inspected;
   if (const auto& error = trace->backend->error()) return Refuse(*error);
+  if (!options.keep.empty() && !result.violation) {
+    const auto written =
+        WriteTrace(options.keep, WithGoalsOf(result, std::move(recorded)));
+    if (!written) return Refuse(written.error());
+  }
   const auto contradictions = Contradictions(*trace, result);
   if (options.json) {
-    ShowJson(*trace, result, contradictions);
+    ShowJson(*trace, result, contradictions, report);
   } else {
     ShowText(*trace, result, contradictions);
     ShowChange(options, *trace, result);
@@ -301,6 +323,24 @@ void AddRegressionOptions(CLI::App& replay, Options& options) {
     regression->excludes(name);
     accept->excludes(name);
   }
+}
+
+void AddFileOptions(CLI::App& replay, Options& options) {
+  CLI::Option* facts =
+      replay.add_flag("--facts", options.facts,
+                      "do not replay; print what the trace records, as JSON");
+  CLI::Option* strip = replay.add_option(
+      "--strip", options.strip,
+      "do not replay; copy the trace to this file without its fingerprints, "
+      "coverage goals and counts");
+  CLI::Option* keep = replay.add_option(
+      "--keep", options.keep,
+      "ignore the fingerprints; without a violation, copy the trace to this "
+      "file with the coverage goals and counts of this replay");
+  facts->excludes(strip)->excludes(keep);
+  strip->excludes(keep)->excludes("--json");
+  for (CLI::Option* option : {facts, strip, keep})
+    option->excludes("--regression")->excludes("--accept");
 }
 
 }  // namespace
@@ -353,6 +393,7 @@ void AddReplayCommand(CLI::App& app, int& exit_code,
                    "under a debugger, stop before the action with this number")
       ->check(CLI::Range(uint64_t{1}, uint64_t{1000000000}));
   AddRegressionOptions(*replay, *options);
+  AddFileOptions(*replay, *options);
   options->subject.AddWatchdogTo(*replay);
   options->subject.AddForTrace(*replay, backends);
   replay->callback([options, replay, &exit_code] {

@@ -1,45 +1,60 @@
-"""The regression traces in corpus/traces: their rule, and how one is prepared."""
+"""What a trace records, and the rule for the regression traces in corpus/traces.
 
+Only `raftproof` parses and writes traces:
+
+    facts(program, trace)                  what it records, without a replay
+    report["recorded"]                     the same, in a report of `replay --json`
+    replay TRACE --ignore-fingerprints     a replay on changed code; it needs no copy
+    replay TRACE --strip FILE              a copy without fingerprints, goals and counts
+    replay TRACE --keep FILE               a copy with the goals of this replay
+
+The facts are `actions`, `invariant`, `strategy`, `goals`, `settings` and the other keys
+of docs/failures.md. `flaws` judges a stored trace, and `why_unfit` a new one.
+"""
+
+import json
+import os
 import re
 from collections.abc import Iterator
 from typing import Any
 
 from harness.support.paths import ROOT
+from harness.support.ran import call, ended
 
 TRACES = ROOT / "corpus/traces"
 KEPT_ACTIONS_MAX = 60  # For a trace of the core that a search of a mutant stores.
+READ_SECONDS = 60  # A fuzzer's input yields its actions only in a run.
+
+Facts = dict[str, Any]
+Report = dict[str, Any]
 
 
-def is_of_the_node(trace: str) -> bool:
-    return bool(re.search(r'^setup {\s*name: "drive"\s+(value: 5\b|is: "node")', trace,
-                          re.MULTILINE))
+class Unreadable(Exception):
+    """The program refuses the trace."""
 
 
-def is_of_servers(trace: str) -> bool:
-    return bool(re.search(r'^setup {\s*name: "drive"\s+(value: 6\b|is: "server")', trace,
-                          re.MULTILINE))
+def facts(program: str | os.PathLike[str], trace: str | os.PathLike[str]) -> Facts:
+    """Any build of raftproof reads any trace. Raises Unreadable."""
+    ran = call(program, "replay", trace, "--facts", seconds=READ_SECONDS)
+    if ran.code:
+        raise Unreadable(f"`replay {trace} --facts` {ended(ran)}")
+    # A user's code may print before `main`.
+    return dict(json.loads(ran.output.splitlines()[-1]))
 
 
-def length(trace: str) -> int:
-    return trace.count("\nactions")
+def is_of_the_node(recorded: Facts) -> bool:
+    return bool(recorded["settings"]["drive"] == "node")
 
 
-def field(trace: str, name: str) -> str | None:
-    """The first value of a field that holds a number or a word."""
-    found = re.search(rf'^ *{name}: "?(\w+)', trace, re.MULTILINE)
-    return found[1] if found else None
+def is_of_servers(recorded: Facts) -> bool:
+    return bool(recorded["settings"]["drive"] == "server")
 
 
-def goals(trace: str) -> list[str]:
-    return [name.replace("\\'", "'") for name in
-            re.findall(r'^milestones {\s*name: "([^"]*)"', trace, re.MULTILINE)]
+def is_mostly_skipped(report: Report) -> bool:
+    return bool(report["no_ops"] * 2 >= report["recorded"]["actions"])
 
 
-def is_mostly_skipped(trace: str, report: dict[str, Any]) -> bool:
-    return bool(report["no_ops"] * 2 >= length(trace))
-
-
-def problems(trace: str, report: dict[str, Any], inside: bool = True) -> Iterator[str]:
+def flaws(report: Report, inside: bool = True) -> Iterator[str]:
     """Why a stored trace is no regression test, given its replay on the library.
 
     `inside` is whether it must be inside the fault model.
@@ -47,25 +62,43 @@ def problems(trace: str, report: dict[str, Any], inside: bool = True) -> Iterato
     if violation := report["violation"]:
         yield f"the library violates {violation['invariant']}: {violation['evidence']}"
         return
+    recorded, no_ops = report["recorded"], report["no_ops"]
     if bool(report["outside_fault_model"]) == inside:
         yield f"it is {'outside' if inside else 'inside'} the fault model"
-    if re.search("^fingerprints:", trace, re.MULTILINE):
+    if recorded["fingerprints"]:
         yield "it has fingerprints, which every change of the library outdates"
-    no_ops = report["no_ops"]
-    accepted = int(field(trace, "accepted_no_ops") or field(trace, "no_ops") or 0)
-    if no_ops > accepted or (is_mostly_skipped(trace, report)
-                             and not field(trace, "accepted_no_ops")):
-        yield f"{no_ops} of its {length(trace)} actions do not apply"
-    if lost := [goal for goal in goals(trace) if not report["milestones"].get(goal)]:
+    if (no_ops > recorded["accepted_no_ops"] if recorded["accepted_no_ops"] is not None
+            else no_ops > recorded["no_ops"] or is_mostly_skipped(report)):
+        yield f"{no_ops} of its {recorded['actions']} actions do not apply"
+    if lost := [goal for goal in recorded["goals"] if not report["milestones"].get(goal)]:
         yield f"it misses goals that it records: {', '.join(lost)}"
 
 
-def why_not_kept(trace: str, report: dict[str, Any], inside: bool = True,
-                 actions_max: int = KEPT_ACTIONS_MAX) -> str | None:
-    """The same for a new trace, which has yet to be `stripped` and `named`."""
-    if length(trace) > actions_max and not (is_of_the_node(trace) or is_of_servers(trace)):
-        return f"it has {length(trace)} actions, and the limit is {actions_max}"
-    return next(problems(named(stripped(trace), report), report, inside), None)
+def why_unfit(report: Report, inside: bool = True,
+              actions_max: int = KEPT_ACTIONS_MAX) -> str | None:
+    """The same for the copy that `replay --keep` makes of a new trace."""
+    recorded = report["recorded"]
+    if recorded["actions"] > actions_max and not (is_of_the_node(recorded) or is_of_servers(recorded)):
+        return f"it has {recorded['actions']} actions, and the limit is {actions_max}"
+    copy = recorded | {"fingerprints": 0, "goals": [], "no_ops": report["no_ops"],
+                       "accepted_no_ops": None}
+    return next(flaws(report | {"recorded": copy}, inside), None)
+
+
+# Only harness/mutation calls the rest.
+
+def field(trace: str, name: str) -> str | None:
+    """The first value of a field that holds a number or a word."""
+    found = re.search(rf'^ *{name}: "?(\w+)', trace, re.MULTILINE)
+    return found[1] if found else None
+
+
+def problems(_trace: str, report: Report, inside: bool = True) -> Iterator[str]:
+    return flaws(report, inside)
+
+
+def why_not_kept(_trace: str, report: Report) -> str | None:
+    return why_unfit(report)
 
 
 def stripped(trace):

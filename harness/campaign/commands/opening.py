@@ -43,6 +43,7 @@ def recorded_program(store: Store) -> str | None:
 
 def open_for_subject(options: argparse.Namespace, say: Say, read: bool) -> tuple[Store, SubjectProgram]:
     program = SubjectProgram(options.program or built_program(), options)
+    program.require_trace_commands()
     store = (open_default_store(program, say, read) if options.store is USUAL
              else Store(options.store, say, read))
     if store.is_writable:
@@ -77,7 +78,7 @@ def separate_machines(path: pathlib.Path, program: Program, say: Say) -> None:
     programs = mixed_store.programs_in(path)
     if path is USUAL or (len(programs) > 1 and (program.machine or mixed_store.LIBRARY) in programs):
         keeps = None if path is USUAL or mixed_store.LIBRARY in programs else program.machine
-        mixed_store.separate(Store(path, say), keeps, place)
+        mixed_store.separate(Store(path, say), program, keeps, place)
 
 
 def open_for_campaign(options: argparse.Namespace, say: Say) -> tuple[Store, Program]:
@@ -88,6 +89,7 @@ def open_for_campaign(options: argparse.Namespace, say: Say) -> tuple[Store, Pro
     if options.store is not USUAL:
         usable_folder(options.store)  # Before a long build.
     program = Program(options.program or built_program())
+    program.require_trace_commands()
     separate_machines(options.store, program, say)
     default = subject_name.default_store(USUAL, program.machine) if program.machine else USUAL
     store = Store(default if options.store is USUAL else options.store, say)

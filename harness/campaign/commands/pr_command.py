@@ -12,7 +12,6 @@ from harness.campaign.commands import batch
 from harness.campaign.commands.options import add_build, parser_of_campaigns
 from harness.campaign.engines import choose, table
 from harness.campaign.fixes import Status
-from harness.campaign.program import needs_servers
 from harness.campaign.store import Refused
 from harness.campaign.wording import count
 
@@ -96,14 +95,14 @@ def pick(store, program, options, run_options, say):
     return engines
 
 
-def not_on_the_base(store, tree, commit, red, say):
+def not_on_the_base(store, tree, commit, program, red, say):
     """Leaves out the violations that the merge base has, too."""
     shown = {name: store.exhibits(name)[0] for name in red
              if store.exhibits(name)}
     old = []
     for name, path in shown.items():
         try:
-            if bisect.falls_at(tree, commit, red[name], path):
+            if bisect.falls_at(tree, commit, red[name], path, program):
                 old.append(name)
                 say(f"{name}: also reproduces on the merge base")
         except bisect.Unbuilt as unbuilt:
@@ -116,14 +115,14 @@ def worsened(store, tree, commit, program, options, campaign, red):
     """The other violations that the campaign saw and the change has more often."""
     say, stored = campaign.watch.say, store.falls()
     given = ["--seed", str(campaign.plan.start), *options.rest]
-    known = {name: frequency.options_for(store, name, given)
+    known = {name: frequency.options_for(store, program, name, given)
              for name, record in stored.items() if name in campaign.fallen
              and name not in red and record["kind"] == "schedule"}
     if not known:
         return {}
     try:
         base = bisect.program_at(tree, commit, RAFTPROOF)
-        if any(needs_servers(word) for words in known.values() for word in words):
+        if any(program.needs_servers(word) for words in known.values() for word in words):
             bisect.program_at(tree, commit, SERVER_SIMULATION)
     except bisect.Unbuilt as unbuilt:
         say(f"their frequencies are not compared: {unbuilt}")
@@ -140,7 +139,7 @@ def judge(commit, tree, store, program, options, campaign, statuses, red):
         return {}
     campaign.watch.say("comparing with the merge base ...")
     with tree:
-        red = not_on_the_base(store, tree, commit, red, campaign.watch.say)
+        red = not_on_the_base(store, tree, commit, program, red, campaign.watch.say)
         return red | worsened(store, tree, commit, program, options, campaign, red)
 
 

@@ -106,8 +106,10 @@ def blame(commits, falls_at):
     return f"first bad commit: {' or '.join((found, *before))}"
 
 
-def bisect_it(record, path, options):
+def bisect_it(tool, record, path, options):
     """Raises Refused."""
+    if record["kind"] == "schedule" and not options.build:
+        tool.require_trace_commands()  # The trace decides which program is built.
     repository = bisect.repository_of(options)
     commits = bisect.commits_between(options.good, options.bad, repository)
     if not commits:
@@ -115,7 +117,7 @@ def bisect_it(record, path, options):
     with bisect.tree_for(options) as tree:
         return blame(
             [bisect.git("rev-parse", f"{options.good}^{{commit}}", cwd=repository), *commits],
-            lambda commit: bisect.falls_at(tree, commit, record, path))
+            lambda commit: bisect.falls_at(tree, commit, record, path, tool))
 
 
 def parse_options(words):
@@ -185,7 +187,7 @@ def work(options):
         promoted = promote.promote_input if is_input else promote.promote_trace
         print(promoted(tool, path, options.as_name or promote.name_for(name)))
     elif options.good:
-        print(bisect_it(record, path, options))
+        print(bisect_it(tool, record, path, options))
     elif is_input:
         show_input(tool, path)
     else:

@@ -158,7 +158,8 @@ def test_what_falls_on_the_merge_base_too_does_not_count(folder):
                                                     bug="log_matching"),
         "//raft/wire:wire_fuzz": fake_fuzzer.write(folder / "wire", bad=True)})
     said = []
-    left = pr_command.not_on_the_base(store, tree, "c1", red, said.append)
+    change = Program(fake_raftproof.write(folder / "new"))
+    left = pr_command.not_on_the_base(store, tree, "c1", change, red, said.append)
     assert list(left) == ["fresh", "mended", "unbuilt", "nothing"], said
     assert ("unbuilt counts as new because it cannot be checked on the merge "
             "base: c1") in said

@@ -1,6 +1,7 @@
 """What campaigns say the morning after: estimates that hold, and a report in
 each form that its readers take, whatever is in the evidence."""
 
+import argparse
 import json
 import math
 import os
@@ -12,11 +13,11 @@ from xml.etree import ElementTree
 
 from harness.campaign import (bisect, coverage, falls, migration, promote,
                               sightings)
-from harness.campaign.commands import trace_command
+from harness.campaign.commands import opening, trace_command
 from harness.campaign.program import Program
 from harness.campaign.report import (estimate, junit, markdown, overview, page,
                                      sarif, tree, unseen)
-from harness.campaign.store import Store, story_of
+from harness.campaign.store import Refused, Store, story_of
 from harness.campaign.tests import fake_fuzzer, fake_raftproof, forked
 from harness.support.case_filter import cases_in
 from harness.support.paths import ROOT
@@ -341,6 +342,21 @@ def test_bisecting_steps_over_commits_where_something_else_falls(folder):
     except bisect.Unbuilt:
         return
     raise AssertionError("it was judged")
+
+
+@with_folder
+def test_an_earlier_program_serves_only_for_bisecting(folder):
+    trace = folder / "trace.textproto"
+    trace.write_text("format: 1\nseed: 3\nbug: x\nfingerprints: [0]\n")
+    earlier = Program(fake_raftproof.write(folder / "earlier", bug="x", reads_traces=False))
+    assert bisect.falls_with(earlier, trace, "x")
+    options = argparse.Namespace(subject=None, store=folder / "store", program=earlier.path)
+    try:
+        opening.open_for_campaign(options, print)
+    except Refused as refused:
+        assert "rebuild it with this release" in str(refused), refused
+        return
+    raise AssertionError("it was accepted")
 
 
 @with_folder

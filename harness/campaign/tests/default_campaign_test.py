@@ -20,7 +20,7 @@ from harness.campaign.engines import models, table
 from harness.campaign.program import Program
 from harness.campaign.store import Store, story_of
 from harness.support.paths import ROOT
-from harness.support.stored_traces import problems
+from harness.support.stored_traces import flaws
 
 PROGRAM, MUTANT = (pathlib.Path(path).absolute() for path in sys.argv[1:3])
 INVARIANT = MUTANTS["//harness:planted_node_raftproof"]
@@ -86,7 +86,7 @@ class DefaultCampaignTest(unittest.TestCase):
         for verb in ("TICK", "RESTART"):
             trace.write_text("format: 1\n" + f"actions {{ verb: {verb} node: 1 }}\n" * 610)
             kept = promote.promote_trace(program, trace, verb, self.store)
-            self.assertEqual(list(problems(kept.read_text(), program.replay(kept))), [])
+            self.assertEqual(list(flaws(program.replay(kept))), [])
 
     def test_the_canary_of_the_node_passes_only_with_its_mutant(self):
         words = "canary", "--falls", INVARIANT

@@ -54,13 +54,19 @@ def violation(bug):
 
 def replay():
     text = open(words[0]).read()
-    if "fingerprints: [0]" in text:  # Those of another build.
+    recorded = dict(actions=text.count("actions {{"), no_ops=0, isolated=False, subject=None,
+                    without=[], settings=dict(drive="atomic"))
+    if "--facts" in words:
+        return recorded
+    if "--keep" in words:
+        open(option("--keep"), "w").write(trace(3, recorded["actions"]))
+    elif "fingerprints: [0]" in text and "--ignore-fingerprints" not in words:  # Of another build.
         return dict(violation=None, differs_at=1)
     fell = BUG and "bug: %s\\n" % BUG in text
     seed = int(text.split("seed: ")[1].split()[0])
     return dict(violation=violation(BUG) if fell else None, seed=seed,
                 strategy="calm", outside_fault_model=[], actions=3, no_ops=0,
-                milestones=dict(elected=2))
+                milestones=dict(elected=2), recorded=recorded)
 
 def minimize():
     out = option("--out")
@@ -123,7 +129,8 @@ if sys.argv[1] == "explain":
     print(dumps(dict(strategies=[dict(name="calm"), dict(name="wild")],
                           program=dict(stop_signal="SIGTERM",
                                        options=dict(explore=["--from-runs"] * {explores},
-                                                    rapidcheck=["--runs"])),
+                                                    rapidcheck=["--runs"],
+                                                    replay=["--facts"] * {reads_traces})),
                           invariants=[dict(name="soft")],
                           **dict(subject=WORKLOAD) if WORKLOAD else {{}})))
     sys.exit(0)
@@ -151,12 +158,12 @@ print(dumps(commands[sys.argv[1]]()))
 
 
 def write(path, bug="", every=300, dies=False, stays=False, enough=10**9,
-          hangs="", explores=False, workload=""):
+          hangs="", explores=False, workload="", reads_traces=True):
     """Writes the program. Returns its path."""
     path = pathlib.Path(path)
     path.write_text(textwrap.dedent(PROGRAM).format(
         python=sys.executable, bug=bug, every=every, dies=dies,
         stays=stays, enough=enough, hangs=hangs, explores=explores, search=SEARCH,
-        workload=workload))
+        workload=workload, reads_traces=reads_traces))
     path.chmod(0o755)
     return path

@@ -19,7 +19,7 @@ from harness.campaign import __main__ as command
 from harness.campaign import falls
 from harness.campaign.program import Program
 from harness.campaign.store import Store
-from harness.support.stored_traces import is_of_the_node
+from harness.support.stored_traces import facts, is_of_the_node
 
 SOUND, CORE_MUTANT, NODE_MUTANT = (pathlib.Path(path).absolute() for path in sys.argv[1:4])
 
@@ -47,7 +47,8 @@ class RapidCheckTest(unittest.TestCase):
             self.assertEqual(code, 1)
             (name, record), = store.falls().items()
             trace, = store.exhibits(name)
-            self.assertEqual(is_of_the_node(trace.read_text()), program is NODE_MUTANT)
+            recorded = facts(program, trace)
+            self.assertEqual(is_of_the_node(recorded), program is NODE_MUTANT)
             self.assertEqual(Program(program).replay(trace)["violation"]["signature"],
                              record["signature"])
             self.assertIsNone(Program(SOUND).replay(trace)["violation"])
@@ -57,7 +58,7 @@ class RapidCheckTest(unittest.TestCase):
                                   capture_output=True, check=False).stderr
             steps = sum(map(int, re.findall(r"^\w+:\d+:\d+:(\d+)$", said, re.MULTILINE)))
             self.assertLess(steps, int(re.search(r"shrunk from (\d+)", said)[1]))
-            self.assertLessEqual(trace.read_text().count("\nactions {"), steps + 1)
+            self.assertLessEqual(recorded["actions"], steps + 1)
 
 
 if __name__ == "__main__":

@@ -153,7 +153,7 @@ class SubjectTest(CampaignCase):
             f"{shortest.parent.name}/{shortest.name} {self.work.name}/padded")
         checker.check(subject_traces.Row(shortest, invariant, 40))
         padded = self.work / "padded"
-        last = list(subject_traces.without_one_action(shortest.read_text()))[-1]
+        last = list(subject_traces.without_one_action(checker.stripped(shortest)))[-1]
         actions = subject_traces.ACTION.findall(shortest.read_text())
         for text, row, error in (
                 (last, (invariant, 40), "got no violation"),

@@ -25,7 +25,6 @@ from harness.campaign.program import Program
 from harness.campaign.store import Store
 from harness.campaign.tests import forked
 from harness.support.paths import ROOT
-from harness.support.stored_traces import stripped
 
 COUNTER = pathlib.Path(sys.argv.pop(1)).resolve()
 SEARCH = "--engines=node", "--jobs=1", "--seed=1", "--runs=8", "--for=9m"
@@ -148,7 +147,7 @@ class VerdictsTest(unittest.TestCase):
         for path in self.store.glob("falls/*/*.textproto"):
             name, text = path.parent.name, path.read_text()
             path.unlink()
-        empty = re.sub(r"(?m)^action.*\n", "", stripped(text))
+        empty = re.sub(r"(?m)^(action|fingerprints|no_ops|milestones).*\n", "", text)
         Store(self.store).add_exhibit(name, empty.encode(), ".textproto")
         self.build("late,")
         self.assertIn("1 new violation", self.campaign([1], *QUICK))
