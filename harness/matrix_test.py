@@ -94,7 +94,8 @@ class Engines:
     def libfuzzer(self):
         self.call([77], "-seed=1", "-runs=1000", "-detect_leaks=0", "--no-settle",
                   program=self.backend.fuzzer)
-        return [*self.folder.glob("*-fuzz.textproto"), *self.folder.glob("crash-*")][0]
+        trace, = self.folder.glob("*-fuzz.textproto")
+        return trace
 
     def model_checker(self):
         return self.found_by("explore", *sets(self.backend.bounds))["trace"]

@@ -16,7 +16,8 @@ import re
 import subprocess
 import sys
 
-PLANTED, SOUND, INVARIANT, RUNS, RAFTPROOF = sys.argv[1:6]
+PLANTED, SOUND, RAFTPROOF = (os.path.abspath(sys.argv[i]) for i in (1, 2, 5))
+INVARIANT, RUNS = sys.argv[3:5]
 INSTRUMENTED = sys.argv[6:] == ["--instrumented"]
 TEMPORARY = pathlib.Path(os.environ["TEST_TMPDIR"])
 
@@ -32,7 +33,7 @@ FELL = re.compile(r"^schedule_fuzz: (\w+) violated at action .*$", re.MULTILINE)
 def run(program, *arguments):
     """Returns how many schedules were run, how many shapes of worlds were seen,
     and the line that tells what fell if anything did."""
-    done = subprocess.run((program, *arguments), stdout=subprocess.PIPE,
+    done = subprocess.run((program, *arguments), cwd=TEMPORARY, stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT, stdin=subprocess.DEVNULL)
     said = done.stdout.decode(errors="replace")
     report, fell = REPORT.search(said), FELL.search(said)
@@ -74,6 +75,11 @@ def main():
     steps = sum(map(int, re.findall(r"^\w+:\d+:\d+:(\d+)", left.read_text(), re.M)))
     check(json.loads(replayed.stdout)["actions"] == steps + 1,
           "raftproof replays every segment and the liveness phase")
+
+    recorded = json.loads(subprocess.check_output(
+        (RAFTPROOF, "replay", "--facts", TEMPORARY / f"{INVARIANT}-fuzz.textproto")))
+    check(recorded["invariant"] == INVARIANT and
+          f" at action {recorded['fingerprints']}: " in again[0], "it leaves the run's trace")
 
     runs, _, fell = run(SOUND, *OPTIONS)
     check(not fell, "nothing falls without the bug")

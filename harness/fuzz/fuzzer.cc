@@ -128,16 +128,13 @@ int ScheduleFuzzer::Test(std::span<const uint8_t> input) {
     return 0;
   }
   PrintCounts();
-  const bool needs_trace = space_->backend().can(Capability::kWorkload);
+  const std::string invariant = trace.violation->invariant;
+  const bool has_workload = space_->backend().can(Capability::kWorkload);
   fmt::print(stderr, "{}{} violated at action {}: {}\n",
-             needs_trace ? "" : fmt::format("{}: ", name_),
-             trace.violation->invariant, trace.actions.size(),
-             trace.violation->evidence);
-  if (needs_trace) {
-    const std::string invariant = trace.violation->invariant;
-    Complete(trace);
-    KeepFailureTrace(trace, invariant);
-  }
+             has_workload ? "" : fmt::format("{}: ", name_), invariant,
+             trace.actions.size(), trace.violation->evidence);
+  Complete(trace);
+  KeepFailureTrace(trace, invariant);
   std::abort();
 }
 

@@ -1,5 +1,4 @@
 // No schedule of the core inside the fault model violates an invariant.
-// `raftproof replay` and `minimize` take a failing input.
 //
 // Built once for each harness::Target, as TARGET.
 #include <cstddef>

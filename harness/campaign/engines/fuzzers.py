@@ -202,11 +202,16 @@ class Fuzzer(Engine):
         return errors
 
     def fell(self, path, errors):
+        """The trace beside an input is preferred, because it does not depend on the
+        strategies' version. A crash or a hang leaves none."""
+        shown = sorted(path.parent.glob("*-fuzz.textproto"))
         # `raftproof` takes every input without segments for one of the core.
         if runs_the_core(self.target) or (
                 runs_clusters(self.target) and
                 path.read_bytes().startswith(b"raftproof-schedule")):
-            if fell := fell_in(self.program, path):
+            shown.append(path)
+        for file in shown:
+            if fell := fell_in(self.program, file):
                 return fell
         return Fell(signature_of(self.target, errors), "input", True, 0,
                     f"{self.name} FILE", cause_in(errors), exhibit=path)

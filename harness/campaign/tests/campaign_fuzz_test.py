@@ -150,6 +150,17 @@ def test_an_input_that_falls_is_quarantined(folder, store, program):
 
 
 @with_store
+def test_a_violation_is_stored_as_its_trace_or_else_as_its_input(folder, store, _):
+    program = Program(fake_raftproof.write(folder / "bad", bug="x"))
+    fuzzer = fuzzers.Fuzzer("schedule_fuzz", fake_fuzzer.write(folder / "target", True), store, program)
+    crash, trace = folder / "fell-schedule_fuzz-crash-1", folder / "x-fuzz.textproto"
+    for left in crash, trace:
+        left.write_text("seed: 1\nbug: x\n")
+        fell = fuzzer.fell(crash, "")
+        assert (fell.kind, fell.exhibit) == ("schedule", left), fell
+
+
+@with_store
 def test_a_death_is_known_by_target_kind_and_place(folder, store, program):
     fuzzer, run = fuzz(folder, store, program, bad=True)
     (name, fall), = store.falls().items()
