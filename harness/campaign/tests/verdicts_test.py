@@ -261,10 +261,12 @@ class VerdictsTest(unittest.TestCase):
         self.campaign([0], *words)
 
     def test_a_minimization_that_takes_too_long_is_repeated_with_a_limit(self):
-        path, trace = self.build("none"), self.work / "trace"
-        path.write_text("""#!/bin/sh
-case "$*" in *--minimize-for*) echo '{"actions": 7}' ;; minimize*) exec sleep 60 ;; esac
+        path, trace = self.work / "slow", self.work / "trace"
+        path.write_text(f"""#!/bin/sh
+case "$*" in *--minimize-for*) exec echo '{{"actions": 7}}' ;; minimize*) exec sleep 60 ;; esac
+exec "{self.build("none")}" "$@"
 """)
+        path.chmod(0o755)
         trace.write_text("format: 1\n")
         with mock.patch("harness.campaign.program.MINIMIZE_SECONDS", 2):
             self.assertEqual(Program(path).minimize(trace, "short"), {"actions": 7})
