@@ -21,7 +21,7 @@
 #include "harness/flags/checked_output.h"
 #include "harness/flags/help.h"
 #include "harness/flags/nearest.h"
-#include "harness/launcher/launcher.h"
+#include "harness/flags/launcher/launcher.h"
 #include "harness/property/rapidcheck_command.h"
 #include "harness/raftproof_tools.h"
 #include "harness/run/commands.h"

@@ -24,4 +24,4 @@ jobs:
       - uses: ./.github/actions/prepare
         with:
           cache: bazel9
-      - run: ci/run_module.sh ci.checks.toolchains.public_registry_test
+      - run: ci/lib/run_module.sh ci.checks.toolchains.public_registry_test

@@ -1,7 +1,7 @@
 # Campaigns that remember: ten minutes for each pull request, and every night
 # some hours on four machines, whose stores become one. What campaigns know
 # travels from run to run as a cache; ci/campaign says what the modes do.
-# ci/workflow_test.py runs all of this with programs that stand for the real ones.
+# //ci/checks:workflow_test runs all of this with programs that stand for the real ones.
 name: campaigns
 
 on:

@@ -79,7 +79,7 @@ ROOMS = {
     "harness/backends/node": _ACTION + ["raft/cluster/state_machine", "raft/cluster/node", "raft/example/kv_server"],
     "harness/backends/server": _ACTION + _HTTP + ["harness/backends/node", "raft/cluster/http/peer", "raft/cluster/state_machine", "raft/cluster/node", "raft/example/kv_server"],
     "harness/trace": _ACTION + ["harness/flags"],
-    "harness/launcher": [],
+    "harness/flags/launcher": [],
     "harness/subject/kits/c": [],
     "harness/subject/adapters/raftproof": _DRIVEN + ["harness/subject/kits/c"],
     "harness/lin": _TRACE + ["harness/flags"],
@@ -97,21 +97,21 @@ ROOMS = {
     "harness/canary": _SEARCH,
     "harness/bench": _SEARCH + ["harness/lin"],
     "harness/bugs": _WORLD + ["harness/flags"],
-    "harness/supervisor": [],
+    "harness/chaos/supervisor": [],
     "harness/chaos": ["raft/example/kv_server"],
-    "harness/compat": ["raft/example/kv_server"],
+    "ci/checks/compat": ["raft/example/kv_server"],
     "corpus/compat": _DRIVEN + _DURABLE + ["raft/cluster/node", "harness/node_sim"],
     "harness/wal": _WORLD + ["harness/durable", "raft/cluster/node"],
-    "harness/member": _WORLD + ["harness/backends/node", "harness/wal", "raft/cluster/state_machine", "raft/cluster/node"],
+    "harness/wal/member": _WORLD + ["harness/backends/node", "harness/wal", "raft/cluster/state_machine", "raft/cluster/node"],
     "harness/interop": _STORED + _DURABLE + ["harness/flags"],
     "harness/raftproof_server": _ACTION + ["harness/backends/server", "harness/node_sim"],
     "harness/print_settings": _ACTION + ["harness/backends/node", "harness/backends/server"],
     "harness/raftproof_tools": _TESTED + ["harness/subject", "harness/bugs", "harness/lin", "harness/wal"],
     "harness/raftproof_no_tools": ["harness/raftproof_tools"],
-    "harness/raftproof": _TESTED + ["harness/backends/node", "harness/backends/subject", "harness/node_sim", "harness/view", "harness/launcher", "harness/raftproof_tools"],
+    "harness/raftproof": _TESTED + ["harness/backends/node", "harness/backends/subject", "harness/node_sim", "harness/view", "harness/flags/launcher", "harness/raftproof_tools"],
 }
 
-BACKEND_USERS = ["harness/print_settings", "harness/raftproof", "harness/raftproof_server", "harness/backends/server", "harness/node_sim", "harness/conformance", "harness/member", "harness/scenario", "harness/subject"]
+BACKEND_USERS = ["harness/print_settings", "harness/raftproof", "harness/raftproof_server", "harness/backends/server", "harness/node_sim", "harness/conformance", "harness/wal/member", "harness/scenario", "harness/subject"]
 
 # A header that only some files may name, although the floors would allow more:
 # the beginnings of those files' paths. Tests and benches may name it anywhere

@@ -29,7 +29,7 @@ def python_test(name, data = [], env = {}, imports = [], reads = [], **kwargs):
         "cpp", "pages" and "rest".
       **kwargs: further attributes of sh_test.
     """
-    if native.package_name().startswith("harness"):
+    if native.package_name().startswith(("harness", "ci/checks/compat")):
         # Otherwise each campaign has git compare the whole checkout.
         env = dict(env, RAFTPROOF_PINNED_COMMIT = "0000000")
     sh_test(
@@ -60,7 +60,7 @@ def checkout_test(name, size, src = None, args = [], reads = [], **kwargs):
     python_test(
         name = name,
         size = size,
-        srcs = ["//ci:run_module.sh"],
+        srcs = ["//ci:lib/run_module.sh"],
         args = [module] + args,
         data = [src] + kwargs.pop("data", []),
         reads = reads + ["rest"],

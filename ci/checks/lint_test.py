@@ -17,8 +17,8 @@ from ci.linting import tools
 from ci.linting.command import BATCHES_TO_PRECOMPILE
 
 COPIED = ("ci/bazel/compiler.bzl",
-          "ci/lint", "ci/setup", "ci/env.sh", "ci/run_module.sh",
-          "ci/apt.sh", "ci/toolchain.sh",
+          "ci/lint", "ci/setup", "ci/lib/env.sh", "ci/lib/run_module.sh",
+          "ci/lib/apt.sh", "ci/lib/toolchain.sh",
           "ci/__init__.py", "ci/linting/__init__.py", "ci/linting/command.py",
           "ci/linting/linters.py", "ci/linting/sources.py",
           "ci/linting/precompiled.py", "ci/linting/tidy.py",
@@ -163,7 +163,7 @@ def main():
     try:
         tools.install()
     except tools.LintError as error:
-        sys.exit(f"ci/lint_test.py: {error}")
+        sys.exit(f"lint_test: {error}")
     result = unittest.main(exit=False).result
     failed = len(result.failures) + len(result.errors)
     print(f"{result.testsRun - failed} passed, {failed} failed")

@@ -33,6 +33,7 @@ from harness.support import children
 from harness.support.paths import ROOT
 from harness.support.units import seconds
 
+MODULE = "ci/lib/run_module.sh"
 COUNTED = re.compile(r"(\d+) passed, (\d+) failed")
 STRESSED = "//raft/cluster/... //raft/example/kv_server/..."
 # Where else there is more than one thread.
@@ -83,7 +84,7 @@ def each(*commands):
 
 
 def toolchain_test(name):
-    return "ci/run_module.sh", f"ci.checks.toolchains.{name}_test"
+    return MODULE, f"ci.checks.toolchains.{name}_test"
 
 
 def test(config, *labels, options=()):
@@ -161,7 +162,7 @@ def package(_):
     folder = "out/package"
     if call("ci/setup")[0] or call("ci/package", "--out", folder)[0]:
         return 0, 1
-    return counted("ci/run_module.sh", "ci.packaging.package_test", folder)
+    return counted(MODULE, "ci.packaging.package_test", folder)
 
 
 def subject_bugs(_):
@@ -204,7 +205,7 @@ TIERS = {"nightly": {
     "chaos-mixed": Part(lambda length: chaos(length, "--subject", "mixed"),
                         "chaos tests with etcd's raftexample as members", 10,
                         output="out/chaos"),
-    "servers": Part(once("ci/run_module.sh", "ci.checks.any_server_test"),
+    "servers": Part(once(MODULE, "ci.checks.any_server_test"),
                     "ci/chaos --server on each description, on mutants and on known bugs",
                     output="out/servers"),
     "stress": Part(stress, "repeat the node, transport and server tests under "
@@ -212,13 +213,13 @@ TIERS = {"nightly": {
     "canary": Part(once("ci/campaign", "canary"),
                    "check that a campaign finds a mutant"),
     "subjects": Part(
-        timed("ci/run_module.sh", "ci.checks.subject_campaigns", "--for"),
+        timed(MODULE, "ci.checks.subject_campaigns", "--for"),
         "campaigns with fresh seeds on every adapter of ci/subject; needs "
         "micromamba", 20, output="out/subject-campaigns"),
-    "rules": Part(once("ci/run_module.sh", "ci.checks.subject_rules"),
+    "rules": Part(once(MODULE, "ci.checks.subject_rules"),
                   "searches find a breach of each of Raft's rules in a subject, "
                   "and accept its correct variations"),
-    "threads": Part(once("ci/run_module.sh", "ci.checks.threaded_go_test"),
+    "threads": Part(once(MODULE, "ci.checks.threaded_go_test"),
                     "the kit for threaded Go; needs micromamba"),
     "properties": Part(
         timed("ci/campaign", "--engines", "properties,harness_properties", "--for"),
@@ -249,39 +250,39 @@ TIERS = {"nightly": {
     "fuzz-edges": Part(
         fuzz_edges, "edge coverage grows for every fuzz target with and without "
         "sanitizers, and for one in every fuzz configuration", limit=LONG),
-    "fuzz-memory": Part(once("ci/run_module.sh", "ci.checks.fuzz_sanitizers"),
+    "fuzz-memory": Part(once(MODULE, "ci.checks.fuzz_sanitizers"),
                         "schedule_fuzz finds memory errors injected into the library"),
     "other-bugs": Part(subject_bugs, "hashicorp/raft's stored traces, and other "
                        "libraries' bugs without the harness; needs micromamba"),
-    "adapters": Part(once("ci/run_module.sh", "ci.checks.released_adapters_test"),
+    "adapters": Part(once(MODULE, "ci.checks.released_adapters_test"),
                      "the installed adapters on the libraries of Debian 12 and 13; "
                      "needs micromamba"),
-    "life": Part(timed("ci/campaign_life_test.py", "--for"), "kill and merge "
+    "life": Part(timed(MODULE, "harness.campaign.tests.campaign_life_test", "--for"), "kill and merge "
                  "campaigns while a bug is found, fixed and reintroduced", 10),
     "debug": Part(once("ci/checks/debug_test.py"), "gdb shows lines and variables"),
     "afl": Part(afl, "AFL++ on one target; needs afl++", 1, packages="afl++"),
-    "oss-fuzz": Part(once("ci/oss_fuzz_test.py"),
+    "oss-fuzz": Part(once(MODULE, "ci.checks.oss_fuzz_test"),
                      "build and run all fuzz targets as OSS-Fuzz does"),
     "gcc": Part(lambda _: test("gcc", "//..."), "all tests compiled by gcc",
                 limit=LONG),
     "interop": Part(histories, "log compatibility with etcd (ci/interop)", 20),
-    "upgrade": Part(once("ci/upgrade"), "a rolling upgrade from each release since 0.6.0",
+    "upgrade": Part(once(MODULE, "ci.checks.compat.upgrade_command"), "a rolling upgrade from each release since 0.6.0",
                     output="out/upgrade"),
     "package": Part(package, "build the tarball and the .deb, and test them "
                     "without the checkout", output="out/package"),
     "huge-limits": Part(huge_limits, "records and snapshots of 2 GiB; needs 12 "
                                      "GiB of memory"),
-    "store-size": Part(once("ci/store_size"),
+    "store-size": Part(once(MODULE, "harness.bench.store_size_command"),
                        "stores of a million keys and of up to 5 GiB"),
-    "slurm": Part(once("ci/run_module.sh", "ci.slurm.campaign_slurm_cluster_test"),
+    "slurm": Part(once(MODULE, "ci.checks.slurm.campaign_slurm_cluster_test"),
                   "campaigns on a private Slurm, with cancelled, requeued and "
                   "killed tasks; needs root"),
-    "models": Part(lambda _: each(("ci/explore", "--bugs"),
-                                  ("ci/explore", "--huge", "--for", "1h")),
+    "models": Part(lambda _: each((MODULE, "harness.mutation.explore", "--bugs"),
+                                  (MODULE, "harness.mutation.explore", "--huge", "--for", "1h")),
                    "model checking finds each mutant that has a model, and "
                    "completes all other models in 8 GB"),
     "reference": Part(
-        lambda _: each(("ci/reference",), ("ci/reference", "--tests")),
+        lambda _: each((MODULE, "harness.interop.reference",), (MODULE, "harness.interop.reference", "--tests")),
         "the library with its differences from etcd/raft reverted"),
     "toolchains": Part(
         lambda _: each(*map(toolchain_test, ("build_rules", "embedder", "cmake"))),
@@ -294,10 +295,10 @@ TIERS = {"nightly": {
                   "modules and libc++; needs micromamba", limit=LONG),
     "bazel9": Part(once(*toolchain_test("bazel9")),
                    "Bazel 9 loads every target; needs micromamba"),
-    "docs": Part(once("ci/run_module.sh", "ci.checks.manual.slow_commands"),
+    "docs": Part(once(MODULE, "ci.checks.manual.slow_commands"),
                  "the manual's commands that build or run for long, in a fresh "
                  "copy of the checkout", limit=LONG),
-    "control": Part(once("ci/subject_control", "--seed", str(int(time.time()))),
+    "control": Part(once(MODULE, "harness.mutation.subject_control", "--seed", str(int(time.time()))),
                     "this library and its mutants through the subject protocol"),
     "mutants": Part(
         # 3 standard errors below the lower bounds of docs/benchmarks.md.

@@ -1,4 +1,4 @@
-"""What ci/reference and ci/checks/deviations_test.py make of what is as it
+"""What reference.py and ci/checks/deviations_test.py make of what is as it
 should be, and of what is not: a small tree stands for the project, and a small
 script for the program that runs scripts."""
 
@@ -147,7 +147,7 @@ class ReferenceTest(unittest.TestCase):
         self.assertIn("does not differ", wrong)
 
     def command(self, *arguments):
-        """Returns the exit code, output lines and errors of ci/reference."""
+        """Returns the exit code, output lines and errors of reference.py."""
         self.write("ci/setup", "#!/bin/sh\n").chmod(0o755)
         self.write("corpus/scripts/even.txt", "")
         with mock.patch.object(reference, "ROOT", self.root), \

@@ -10,7 +10,7 @@ import unittest
 
 from harness.support.paths import ROOT
 
-COPIED = ("ci/setup", "ci/apt.sh", "ci/env.sh", "ci/toolchain.sh", "ci/environment.yml")
+COPIED = ("ci/setup", "ci/lib/apt.sh", "ci/lib/env.sh", "ci/lib/toolchain.sh", "ci/environment.yml")
 UTILITIES = ("bash", "cat", "chmod", "dirname", "env", "flock", "grep", "ln", "mkdir",
              "mv", "readlink", "rm", "sed", "sha256sum", "sleep", "touch", "uname")
 CONDA = """\
@@ -25,8 +25,8 @@ chmod +x "$5/bin/bazel-real"
 class SetupTest(unittest.TestCase):
     def setUp(self):
         self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        for folder in ("ci", "bin"):
-            (self.root / folder).mkdir()
+        for folder in ("ci/lib", "bin"):
+            (self.root / folder).mkdir(parents=True)
         for name in COPIED:
             shutil.copy(ROOT / name, self.root / name)
         for name in UTILITIES:

@@ -31,8 +31,8 @@ class SubjectScriptTest(unittest.TestCase):
         adapter = self.root / "harness/subject/adapters/echo"
         adapter.mkdir(parents=True)
         (adapter / "recipe.sh").write_text(RECIPE)
-        (self.root / "ci").mkdir()
-        for name in "ci/subject", "ci/env.sh":
+        (self.root / "ci/lib").mkdir(parents=True)
+        for name in "ci/subject", "ci/lib/env.sh":
             shutil.copy(ROOT / name, self.root / name)
         (self.root / "ci/setup").write_text(SETUP)
         (self.root / "ci/setup").chmod(0o755)

@@ -20,7 +20,7 @@ COMPLETIONS = "share/bash-completion/completions"
 WITHOUT_COMPLETION = {"raftproof_supervisor"}  # Only `raftproof chaos` starts it.
 # These files keep their paths below SHARE.
 RUNTIME = (
-    "harness/__init__.py", "harness/launcher/launch.py",
+    "harness/__init__.py", "harness/flags/launcher/launch.py",
     "harness/campaign/**/*", "harness/chaos/**/*", "harness/support/**/*",
     "raft/example/kv_server/processes.py",
     "corpus/models/small/*", "corpus/models/large/*", "corpus/models/node/*",

@@ -1,6 +1,6 @@
 """Tests the output of ci/package where the checkout is not visible.
 
-    ci/run_module.sh ci.packaging.package_test DIR
+    ci/lib/run_module.sh ci.packaging.package_test DIR
 
 packager_test.py runs PackageTest on unoptimized programs.
 """
@@ -24,9 +24,9 @@ import yaml
 from ci.packaging import installed
 from ci.packaging.sandbox import TIMEOUT_SECONDS, Sandbox
 from ci.refreshing import seeds
-from ci.slurm.fake import FakeSlurm
-from harness.compat import campaign_store
-from harness.compat.releases import FIXTURES
+from ci.checks.slurm.fake import FakeSlurm
+from ci.checks.compat import campaign_store
+from ci.checks.compat.releases import FIXTURES
 from harness.support.namespaces import why_not_supervised
 from harness.support.paths import ROOT
 from harness.support.toolchain import tool

@@ -5,8 +5,8 @@ import tempfile
 
 from ci.refreshing.changes import Changes
 from harness.campaign.build import SERVER_SIMULATION
-from harness.compat import replays
-from harness.compat.programs import Programs
+from ci.checks.compat import replays
+from ci.checks.compat.programs import Programs
 from harness.mutation.mutant_programs import LABEL
 from harness.support import building
 

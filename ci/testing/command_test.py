@@ -12,7 +12,7 @@ from ci.checks.toolchains.scratch import call, write
 from ci.testing import changed
 from harness.support.paths import ROOT
 
-COPIED = ("ci/test", "ci/run_module.sh", "ci/env.sh", "ci/testing/*.py", "ci/bazel/*.bzl",
+COPIED = ("ci/test", "ci/lib/run_module.sh", "ci/lib/env.sh", "ci/testing/*.py", "ci/bazel/*.bzl",
           "ci/bazel/python/*.*", "harness/support/*.py", "*/__init__.py", ".gitignore",
           ".bazelrc.toolchain")
 LOAD = 'load("//ci/bazel:python.bzl", "checkout_test")\n'
@@ -35,7 +35,7 @@ def sample_files():
         ".bazelrc": "".join(options),
         "WORKSPACE": 'load("//ci/bazel:rule_sets.bzl", "rule_sets")\nrule_sets()\n',
         "BUILD.bazel": "", "ci/bazel/BUILD.bazel": "", "ci/setup": "#!/bin/sh\n",
-        "ci/BUILD.bazel": 'exports_files(["run_module.sh"])',
+        "ci/BUILD.bazel": 'exports_files(["lib/run_module.sh"])',
         "harness/support/BUILD.bazel": 'exports_files(["case_filter.py"])',
         "one/module.py": "WORKS = True\n", "one/below/code.cc": "", "docs/page.md": ""}
     for label in sorted(LABELS):

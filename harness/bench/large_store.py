@@ -1,4 +1,4 @@
-"""Checks of ci/store_size for states that are too large for one message."""
+"""Checks of store_size_command.py for states that are too large for one message."""
 
 import json
 import math

@@ -63,7 +63,8 @@ def prepare(name: str, options: argparse.Namespace) -> Callable[[], None]:
 
 def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(
-        prog="ci/store_size", description=__doc__,
+        prog="ci/lib/run_module.sh harness.bench.store_size_command",
+        description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--only", choices=CHECKS, metavar="CHECK",
                         help="run only this check")
@@ -86,7 +87,7 @@ def main() -> None:
     try:
         checks = {name: prepare(name, options) for name in names}
     except (building.Failed, subprocess.CalledProcessError) as error:
-        print(f"ci/store_size: {error}", file=sys.stderr)
+        print(f"store_size: {error}", file=sys.stderr)
         sys.exit(2)
     # Saving, sending and restoring gigabytes takes minutes on a busy machine.
     processes.AWAIT_SECONDS = 600
@@ -102,4 +103,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    children.run_tool("ci/store_size", main)
+    children.run_tool("store_size", main)

@@ -42,9 +42,9 @@ class ClusterTest(unittest.TestCase):
         built.mkdir(parents=True)
         for program in PROGRAMS:
             shutil.copy(program, built)
-        (self.root / "ci").mkdir()
-        for script in "ci/cluster", "ci/env.sh":
-            shutil.copy(script, self.root / "ci")
+        (self.root / "ci/lib").mkdir(parents=True)
+        for script in "ci/cluster", "ci/lib/env.sh":
+            shutil.copy(script, self.root / script)
         for name, text in ("ci/setup", "#!/bin/sh\n"), ("bazel", BAZEL):
             file = self.root / name
             file.write_text(text)

@@ -4,8 +4,8 @@ Each patch in corpus/reference/ reverts one of the differences listed in
 docs/etcd-differences.md. By default this command builds a copy of the library
 with all patches, and checks that every script's output matches byte for byte.
 
-    ci/reference                    corpus/scripts and corpus/reference/scripts
-    ci/reference --etcd-raft DIR    also the test scripts of etcd/raft
+    no option          corpus/scripts and corpus/reference/scripts
+    --etcd-raft DIR    also the test scripts of etcd/raft
 
 The scripts of etcd/raft are not in this repository. To get them:
 
@@ -38,11 +38,11 @@ unreadable = []  # What is wrong with scripts that are none.
 
 
 def say(what):
-    print(f"ci/reference: {what} ...", file=sys.stderr, flush=True)
+    print(f"reference: {what} ...", file=sys.stderr, flush=True)
 
 
 def refuse(why):
-    print(f"ci/reference: {why}", file=sys.stderr)
+    print(f"reference: {why}", file=sys.stderr)
     sys.exit(2)
 
 
@@ -212,7 +212,8 @@ def judge_tests():
 
 def parse_options():
     parser = argparse.ArgumentParser(
-        prog="ci/reference", description=__doc__,
+        prog="ci/lib/run_module.sh harness.interop.reference",
+        description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("path", nargs="*", type=pathlib.Path,
                         help="scripts or directories to run instead of those "
@@ -293,4 +294,4 @@ def main():
 
 
 if __name__ == "__main__":
-    children.run_tool("ci/reference", main)
+    children.run_tool("reference", main)

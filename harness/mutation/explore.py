@@ -1,9 +1,9 @@
 """Runs the model checker on the models in corpus/models/.
 
-    ci/explore                       small/, node/ and large/
-    ci/explore --huge                those and huge/
-    ci/explore --bugs                bugs/
-    ci/explore corpus/models/small/joint.model
+    no option             small/, node/ and large/
+    --huge                those and huge/
+    --bugs                bugs/
+    corpus/models/small/joint.model
 
 small/  Each model must have the number of states that its file specifies.
 node/   Models of the threaded node.
@@ -141,7 +141,8 @@ def explore_bugs(models, options):
 
 def parse_options():
     parser = argparse.ArgumentParser(
-        prog="ci/explore", description=__doc__,
+        prog="ci/lib/run_module.sh harness.mutation.explore",
+        description=__doc__,
         formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("model", nargs="*", type=pathlib.Path,
                         help="model files (default: small/, node/, large/)")
@@ -181,7 +182,7 @@ def main():
         if planted:
             explored += explore_bugs(planted, options)
     except building.Failed as error:
-        sys.exit(f"ci/explore: {error}")
+        sys.exit(f"explore: {error}")
     failed = [complaints for complaints in explored if complaints]
     for complaints in failed:
         print(*complaints, sep="\n")
@@ -190,4 +191,4 @@ def main():
 
 
 if __name__ == "__main__":
-    children.run_tool("ci/explore", main)
+    children.run_tool("explore", main)

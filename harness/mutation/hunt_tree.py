@@ -1,5 +1,5 @@
 """A copy of the project for builds of other sources: the patched library of
-ci/reference, and the older commit of ci/compare.
+reference.py, and the older commit of ci/compare.
 
 The copy, its builds and the built programs are kept below
 $XDG_CACHE_HOME/raftproof (~/.cache/raftproof), so that only what a patch

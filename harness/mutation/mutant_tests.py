@@ -17,7 +17,7 @@ from harness.support.paths import ROOT
 from harness.support.ran import Ran, call
 
 SECONDS_MAX = 300
-# The canary explores a model several times. `ci/explore --bugs` checks these.
+# The canary explores a model several times. `ci/nightly --only models` checks these.
 SLOW_MODELS = ("appends_after_a_compaction_are_unchecked",)
 
 

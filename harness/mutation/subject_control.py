@@ -103,7 +103,8 @@ def detect(harness: Harness, adapter: SharedBuild, name: str, built: Built,
 
 def parse(arguments: Sequence[str] | None = None) -> argparse.Namespace:
     parser = argparse.ArgumentParser(
-        prog="ci/subject_control", description=__doc__,
+        prog="ci/lib/run_module.sh harness.mutation.subject_control",
+        description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--seed", type=int, default=1, metavar="S",
                         help="first seed of each campaign (default: 1)")
@@ -134,11 +135,11 @@ def main() -> None:
         with tempfile.TemporaryDirectory() as folder:
             passed = check(options, pathlib.Path(folder))
     except Failed as error:
-        print(f"ci/subject_control: {error}", file=sys.stderr)
+        print(f"subject_control: {error}", file=sys.stderr)
         sys.exit(2)
     print(f"{sum(passed)} passed, {passed.count(False)} failed")
     sys.exit(0 if all(passed) else 1)
 
 
 if __name__ == "__main__":
-    children.run_tool("ci/subject_control", main)
+    children.run_tool("subject_control", main)

@@ -10,7 +10,7 @@ import re
 
 from harness.support.paths import ROOT
 
-# harness/launcher/launch.py sets both variables.
+# harness/flags/launcher/launch.py sets both variables.
 EXECUTABLE = "RAFTPROOF_EXECUTABLE"
 NO_CHECKOUT = "RAFTPROOF_NO_CHECKOUT"
 # In an installed copy, this file names the commit that was built.

@@ -125,7 +125,7 @@
 {"history_fuzz-3", "the parse error does not name the file: {}"},
 {"history_fuzz-4", "the history changed in a round trip:\n{}{}"},
 
-// harness/member/idle_checks.cc
+// harness/wal/member/idle_checks.cc
 {"idle_checks-1", "a healthy member reports: {}"},
 {"idle_checks-2", "a healthy member reports a problem"},
 {"idle_checks-3", "an idle member has not applied its log"},
@@ -144,7 +144,7 @@
 {"idle_checks-16", "space is not low with {} of {} bytes available"},
 {"idle_checks-17", "space is low with {} of {} bytes available"},
 
-// harness/member/member_life.cc
+// harness/wal/member/member_life.cc
 {"member_life-1", "the log of an unfinished force opens"},
 {"member_life-2", "a member with a reserve does not start on a full disk: {}"},
 {"member_life-3", "a start is refused without a cause: {}"},
@@ -159,10 +159,10 @@
 {"member_life-12", "the state of an idle member is wrong: {}"},
 {"member_life-13", "the member does not start after a force"},
 
-// harness/member/member_life_fuzz.cc
+// harness/wal/member/member_life_fuzz.cc
 {"member_life_fuzz-1", "{}\n  The member's life:{}"},
 
-// harness/member/recoveries.cc
+// harness/wal/member/recoveries.cc
 {"recoveries-1", "{} ignores an error in {}"},
 {"recoveries-2", "{} leaves a file open"},
 {"recoveries-3", "{} succeeds"},
@@ -191,7 +191,7 @@
 {"recoveries-22", "a second program uses a running node's log"},
 {"recoveries-23", "a refused second program changes a file, or leaves one open"},
 
-// harness/member/running_member.cc
+// harness/wal/member/running_member.cc
 {"running_member-1", "the first read returns {} of the state's {} bytes"},
 {"running_member-2", "Stop fails without a fault: {}"},
 {"running_member-3", "Stop succeeds although a write has failed"},
@@ -206,7 +206,7 @@
 {"running_member-12", "a thread of the node has thrown: {}"},
 {"running_member-13", "the node stops without a fault: {}"},
 
-// harness/member/text_machine.h
+// harness/wal/member/text_machine.h
 {"text_machine-1", "entry {} is applied to the state at {}"},
 
 // harness/run/golden.cc

@@ -18,9 +18,9 @@ from harness.support.paths import ROOT
 INFO = "sh slow"
 # --share is divided among all fuzz targets, and each must get past its seeds.
 DURATIONS = {"--for": "30s", "--share": "5m"}
-# Stops the Bazel server of the copy, and those of the copies that ci/reference and
+# Stops the Bazel server of the copy, and those of the copies that reference.py and
 # similar commands make.
-STOP_BAZEL = """. ci/env.sh
+STOP_BAZEL = """. ci/lib/env.sh
 for folder in . "$XDG_CACHE_HOME"/raftproof/*; do
   [[ ! -f $folder/.bazelrc ]] || (cd "$folder" && bazel shutdown)
 done"""

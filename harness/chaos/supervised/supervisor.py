@@ -1,6 +1,6 @@
 """Starts the supervisor, and runs coroutines in its virtual time.
 
-harness/supervisor/main.cc describes the protocol.
+harness/chaos/supervisor/main.cc describes the protocol.
 """
 
 import collections

@@ -1,5 +1,5 @@
 // A synthetic state is saved, restored and sent over HTTP. $RAFT_STATE_BYTES
-// sets its size; `ci/store_size --only synthetic` uses 5 GiB.
+// sets its size; `ci/nightly --only store-size` uses 5 GiB.
 #include <gtest/gtest.h>
 #include <sys/resource.h>
 

@@ -1,0 +1,90 @@
+#include "harness/chaos/supervisor/clock.h"
+
+#include <dlfcn.h>
+#include <fcntl.h>
+#include <sys/auxv.h>
+#include <sys/mman.h>
+#include <sys/syscall.h>
+
+#include <array>
+#include <cstring>
+
+#include "harness/chaos/supervisor/tracee.h"
+#include "harness/chaos/supervisor/wire.h"
+
+// Replacements for the vDSO's functions. They run one page above Clock::Shared.
+asm(R"(.pushsection .rodata
+.globl clock_code, clock_code_gettime, clock_code_gettimeofday
+.globl clock_code_time, clock_code_enosys, clock_code_end
+clock_code:
+1: leaq clock_code-4096(%rip), %rcx
+   addq $20, 8(%rcx); movq 8(%rcx), %rax; addq %rax, (%rcx); movq (%rcx), %rax
+   xorl %edx, %edx; movl $1000000000, %ecx; divq %rcx; ret
+clock_code_gettime:
+   call 1b; movq %rax, (%rsi); movq %rdx, 8(%rsi); xorl %eax, %eax; ret
+clock_code_gettimeofday:
+   testq %rdi, %rdi; jz 2f
+   call 1b; movq %rax, (%rdi); movl %edx, %eax
+   xorl %edx, %edx; movl $1000, %ecx; divl %ecx; movq %rax, 8(%rdi)
+2: xorl %eax, %eax; ret
+clock_code_time:
+   call 1b; testq %rdi, %rdi; jz 3f; movq %rax, (%rdi)
+3: ret
+clock_code_enosys:
+   movq $-38, %rax; ret
+clock_code_end:
+.popsection)");
+extern "C" const char clock_code[], clock_code_gettime[],
+    clock_code_gettimeofday[], clock_code_time[], clock_code_enosys[],
+    clock_code_end[];
+
+namespace harness::supervisor {
+namespace {
+
+constexpr std::array<char, 12> kFile = {"/proc/clock"};
+constexpr uint64_t kPage = 4096;
+// Between the libraries and the stack: a 32-bit jump from the vDSO reaches it.
+constexpr uint64_t kAddress = 0x7ffff8000000;
+
+void Redirect(Tracee& tracee, uint64_t vdso, const char* name,
+              const char* code) {
+  static void* const own_vdso =
+      dlopen("linux-vdso.so.1", RTLD_NOW | RTLD_NOLOAD);
+  const auto own = reinterpret_cast<uint64_t>(dlsym(own_vdso, name));
+  if (own == 0) return;  // This kernel does not have the function.
+  const uint64_t from = vdso + own - getauxval(AT_SYSINFO_EHDR);
+  const uint64_t to = kAddress + kPage + (code - clock_code);
+  const uint64_t distance = static_cast<uint32_t>(to - from - 5);
+  const uint64_t kept = tracee.Read<uint64_t>(from) >> 40 << 40;
+  tracee.WriteCode(from, kept | distance << 8 | 0xe9);  // jmp
+}
+
+}  // namespace
+
+Clock::Clock() {
+  const Fd file(open(kFile.data(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+  if (pwrite(file.get(), clock_code, clock_code_end - clock_code, kPage) < 0) {
+    Forbid("cannot create the virtual clock");
+  }
+  shared_ = static_cast<Shared*>(
+      mmap(nullptr, kPage, PROT_READ | PROT_WRITE, MAP_SHARED, file.get(), 0));
+  AdvanceTo(kEpoch);
+}
+
+void Clock::Install(Tracee& tracee, uint64_t vdso) {
+  const uint64_t name = tracee.registers().rsp - kPage;
+  tracee.Write(name, kFile);
+  const uint64_t fd = tracee.Inject(SYS_open, {name, O_RDWR});
+  const uint64_t mapped = tracee.Inject(
+      SYS_mmap, {kAddress, 2 * kPage, PROT_READ | PROT_WRITE | PROT_EXEC,
+                 MAP_SHARED | MAP_FIXED_NOREPLACE, fd, 0});
+  if (mapped != kAddress) tracee.Unsupported("a program that is not x86-64");
+  tracee.Inject(SYS_close, {fd});
+  Redirect(tracee, vdso, "__vdso_clock_gettime", clock_code_gettime);
+  Redirect(tracee, vdso, "__vdso_gettimeofday", clock_code_gettimeofday);
+  Redirect(tracee, vdso, "__vdso_time", clock_code_time);
+  Redirect(tracee, vdso, "__vdso_getrandom", clock_code_enosys);
+  Redirect(tracee, vdso, "__vdso_getcpu", clock_code_enosys);
+}
+
+}  // namespace harness::supervisor
