@@ -30,6 +30,17 @@ enum class ErrorCode : uint8_t {
   kStopped,           // The node has stopped.
 };
 
+// Why a call failed, where callers react to more than the ErrorCode. The text
+// of an error is for people, and its wording may change.
+enum class ErrorCause : uint8_t {
+  kOther,
+  kNoSpace,       // A disk or quota is full. Never set for a failed fsync.
+  kUnreadable,    // The device failed a read of a file.
+  kTlsHandshake,  // The peer accepted the connection, but TLS failed.
+  kForeignLog,    // The log belongs to another node or cluster.
+  kBeyondRepair,  // Replace the damaged member, or force a new cluster.
+};
+
 // Returns the text of `code` when there is nothing more to say.
 std::string_view ErrorText(ErrorCode code);
 
@@ -38,6 +49,7 @@ std::string_view ErrorText(ErrorCode code);
 struct Error {
   ErrorCode code = ErrorCode::kUnavailable;
   std::string detail;  // Empty: the text of the kind says it all.
+  ErrorCause cause = ErrorCause::kOther;
 
   // The detail if there is one, else the text of the kind.
   std::string_view Text() const {
@@ -50,8 +62,9 @@ template <typename T>
 using Result = std::expected<T, Error>;
 
 // What a function returns to say "it failed so".
-inline std::unexpected<Error> Fail(ErrorCode code, std::string detail = {}) {
-  return std::unexpected(Error{code, std::move(detail)});
+inline std::unexpected<Error> Fail(ErrorCode code, std::string detail = {},
+                                   ErrorCause cause = ErrorCause::kOther) {
+  return std::unexpected(Error{code, std::move(detail), cause});
 }
 
 }  // namespace raft
