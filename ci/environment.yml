@@ -23,6 +23,7 @@ dependencies:
   - nlohmann_json
   - openssl
   - rapidcheck
+  - rapidjson
   - sqlite
   - xxhash
   - zlib

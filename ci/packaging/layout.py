@@ -44,7 +44,8 @@ DEBIAN_DOCS = pathlib.Path("/usr/share/doc")
 THIRD_PARTY = {"boost": "libboost[0-9]*-dev", "cli11": "libcli11-dev",
                "fmt": "libfmt-dev", "nlohmann-json": "nlohmann-json3-dev",
                "protobuf": "libprotobuf-dev", "xxhash": "libxxhash-dev",
-               "rapidcheck": "librapidcheck-dev", "zlib": "zlib1g-dev"}
+               "rapidcheck": "librapidcheck-dev", "rapidjson": "rapidjson-dev",
+               "zlib": "zlib1g-dev"}
 
 
 def copy(source: pathlib.Path, target: pathlib.Path, mode: int = 0o644) -> None:
