@@ -43,6 +43,8 @@ class DamagedStorage : public testing::Test {
     const raft::Result<void> repair = Repair(disk_);
     ASSERT_FALSE(repair);
     EXPECT_THAT(repair.error().detail, HasSubstr(why));
+    EXPECT_TRUE(raft::WouldRepairMember(disk_.files(), disk_.options(), 1) ==
+                std::unexpected(repair.error()));
     EXPECT_TRUE(disk_.files() == before);
   }
 
@@ -211,6 +213,18 @@ TEST_F(DamagedStorage, ARepeatedRepairNamesItsFilesUntilAnEntryArrives) {
   ASSERT_TRUE(disk_.Save(1, 1, 6));
   disk_.Stop();
   EXPECT_EQ(set_aside(), "");
+}
+
+TEST_F(DamagedStorage, ADryRunAnnouncesARepairAndChangesNothing) {
+  const auto would_repair = [this] {
+    return raft::WouldRepairMember(disk_.files(), disk_.options(), 1).value();
+  };
+  LoseTail();
+  const SimFileSystem before = disk_.files();
+  EXPECT_TRUE(would_repair());
+  EXPECT_TRUE(disk_.files() == before);
+  ASSERT_TRUE(Repair(disk_));
+  EXPECT_FALSE(would_repair());
 }
 
 TEST_F(DamagedStorage, ARepairAfterAForceGetsANewDirectory) {

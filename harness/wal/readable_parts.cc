@@ -3,8 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <system_error>
 #include <utility>
 
 namespace harness {
@@ -17,8 +15,7 @@ constexpr uint64_t kBlockBytes = 4096;
 constexpr char kUnreadableByte = '\xff';
 
 bool IsDeviceError(const raft::Result<size_t>& read) {
-  return !read &&
-         read.error().detail.ends_with(std::generic_category().message(EIO));
+  return !read && read.error().cause == raft::ErrorCause::kUnreadable;
 }
 
 }  // namespace

@@ -188,7 +188,13 @@ void CheckRepair(const SimFileSystem& given) {
   disk.snapshot_directory = kSnapshots;
   disk.log = {.segment_bytes = 4096, .preallocate = false, .number = 5};
   const auto before = raft::ReadIdentityRecord(files, kSnapshots).value();
+  const auto would = raft::WouldRepairMember(files, disk, /*id=*/1);
+  RAFT_CHECK(files == given, "a dry run of a repair changed files");
   const auto repair = raft::RepairMember(files, disk, /*id=*/1, /*random=*/1);
+  RAFT_CHECK(would || (!repair && repair.error() == would.error()),
+             "only the dry run of a repair fails: {}", would.error().Text());
+  RAFT_CHECK(would.value_or(false) || files == given,
+             "a repair changed files, which its dry run did not announce");
   if (!repair || repair->set_aside.empty()) {
     RAFT_CHECK(files == given, "a refused or needless repair changed files");
     return;

@@ -125,6 +125,43 @@
 {"history_fuzz-3", "the parse error does not name the file: {}"},
 {"history_fuzz-4", "the history changed in a round trip:\n{}{}"},
 
+// harness/run/golden.cc
+{"golden-1", "unknown strategy '{}'"},
+
+// harness/strategy/byte_settling.cc
+{"byte_settling-1", "too many nodes to encode: {}"},
+
+// harness/strategy/pct.cc
+{"pct-1", "the PCT depth must be at least 1"},
+
+// harness/subject/reply_fuzz.cc
+{"reply_fuzz-1", "the error about a reply is not printable"},
+{"reply_fuzz-2", "the reply changed in a round trip"},
+{"reply_fuzz-3", "a copy of the world took another course"},
+{"reply_fuzz-4", "the description of a node is not printable"},
+{"reply_fuzz-5", "the violation lacks a key or is not printable"},
+{"reply_fuzz-6", "the name or the error of a hello is not printable"},
+
+// harness/trace/end_of_run.cc
+{"end_of_run-1", "simulated clients do not send this kind of command"},
+
+// harness/trace/minimize/shrinker.cc
+{"shrinker-1", "the trace has no violation"},
+
+// harness/trace/trace.cc
+{"replay-1", "the trace needs its subject"},
+{"signature-1", "a violation of {} has no key"},
+
+// harness/trace/trace_fuzz.cc
+{"trace_fuzz-1", "the error message is empty"},
+{"trace_fuzz-2", "the error message has several lines"},
+{"trace_fuzz-3", "the written trace does not parse"},
+{"trace_fuzz-4", "the trace changed in a round trip"},
+{"trace_fuzz-5", "the text changed in a round trip"},
+
+// harness/trace/watchdog.cc
+{"watchdog-1", "a thread has two watchdogs"},
+
 // harness/wal/member/idle_checks.cc
 {"idle_checks-1", "a healthy member reports: {}"},
 {"idle_checks-2", "a healthy member reports a problem"},
@@ -209,43 +246,6 @@
 // harness/wal/member/text_machine.h
 {"text_machine-1", "entry {} is applied to the state at {}"},
 
-// harness/run/golden.cc
-{"golden-1", "unknown strategy '{}'"},
-
-// harness/strategy/byte_settling.cc
-{"byte_settling-1", "too many nodes to encode: {}"},
-
-// harness/strategy/pct.cc
-{"pct-1", "the PCT depth must be at least 1"},
-
-// harness/subject/reply_fuzz.cc
-{"reply_fuzz-1", "the error about a reply is not printable"},
-{"reply_fuzz-2", "the reply changed in a round trip"},
-{"reply_fuzz-3", "a copy of the world took another course"},
-{"reply_fuzz-4", "the description of a node is not printable"},
-{"reply_fuzz-5", "the violation lacks a key or is not printable"},
-{"reply_fuzz-6", "the name or the error of a hello is not printable"},
-
-// harness/trace/end_of_run.cc
-{"end_of_run-1", "simulated clients do not send this kind of command"},
-
-// harness/trace/minimize/shrinker.cc
-{"shrinker-1", "the trace has no violation"},
-
-// harness/trace/trace.cc
-{"replay-1", "the trace needs its subject"},
-{"signature-1", "a violation of {} has no key"},
-
-// harness/trace/trace_fuzz.cc
-{"trace_fuzz-1", "the error message is empty"},
-{"trace_fuzz-2", "the error message has several lines"},
-{"trace_fuzz-3", "the written trace does not parse"},
-{"trace_fuzz-4", "the trace changed in a round trip"},
-{"trace_fuzz-5", "the text changed in a round trip"},
-
-// harness/trace/watchdog.cc
-{"watchdog-1", "a thread has two watchdogs"},
-
 // harness/wal/wal_directory_fuzz.cc
 {"wal_directory_fuzz-1", "{} cannot be written"},
 {"wal_directory_fuzz-2", "the log directory cannot be created"},
@@ -258,6 +258,9 @@
 {"wal_directory_fuzz-9", "the recovered last index {} differs from the WAL report: {}"},
 {"wal_directory_fuzz-10", "an accepted file `synced` changed when it was written again"},
 {"wal_directory_fuzz-11", "a repair did not set {} aside"},
+{"wal_directory_fuzz-15", "a dry run of a repair changed files"},
+{"wal_directory_fuzz-16", "only the dry run of a repair fails: {}"},
+{"wal_directory_fuzz-17", "a repair changed files, which its dry run did not announce"},
 {"wal_directory_fuzz-12", "a refused or needless repair changed files"},
 {"wal_directory_fuzz-13", "a repaired member cannot start"},
 {"wal_directory_fuzz-14", "a repaired member may vote again in one of its old terms"},
@@ -776,7 +779,6 @@
 {"paths-2", ": the file does not fit in memory"},
 {"parser-2/2", "read {} bytes from an input of {}"},
 {"paths-3", "empty file name in {}"},
-{"paths-4", "cannot sync"},
 
 // raft/durable/file_system/posix_file_system.cc
 {"posix_file_system-1", "unknown open mode {}"},
@@ -1183,3 +1185,4 @@
 
 // Retired keys, which are never reused
 {"mutate-1", ""},
+{"paths-4", ""},

@@ -27,6 +27,13 @@ std::unexpected<raft::Error> Failed(std::string_view verb,
               fmt::format("cannot {} {}: {}", verb, what, why));
 }
 
+std::unexpected<raft::Error> NoSpace(std::string_view verb,
+                                     std::string_view what) {
+  std::unexpected<raft::Error> failed = Failed(verb, what, kNoSpace);
+  failed.error().cause = raft::ErrorCause::kNoSpace;
+  return failed;
+}
+
 std::string NameOf(raft::durable::FileHandle file) {
   return fmt::format("file {}", file);
 }
@@ -221,23 +228,18 @@ SimFileSystem::Result<void> SimFileSystem::Write(FileHandle file,
   RAFT_CHECK(HandleOf(file).writes, "file {} is open read-only", file);
   const uint64_t short_bytes = fault_ ? fault_->short_bytes : 0;
   const std::string_view all = bytes;
-  std::string_view why;
-  if (Fails(FileCall::kWrite)) {
-    bytes = bytes.substr(0, short_bytes);
-    why = kFault;
-  }
+  if (Fails(FileCall::kWrite)) bytes = bytes.substr(0, short_bytes);
   // A file that is long enough has its space already.
   const uint64_t end_max =
       std::max<uint64_t>(FileOf(file).bytes().size(), offset) + SpaceLeft();
-  if (space_ && offset + bytes.size() > end_max) {
-    bytes = bytes.substr(0, end_max - offset);
-    why = kNoSpace;
-  }
+  const bool is_full = space_ && offset + bytes.size() > end_max;
+  if (is_full) bytes = bytes.substr(0, end_max - offset);
   SimFile& changed = Changed(HandleOf(file).number).file;
   writes_through_ ? changed.WriteThrough(offset, bytes)
                   : changed.Write(offset, bytes);
   if (bytes.size() == all.size()) return {};
-  return Failed("write", NameOf(file), why);
+  return is_full ? NoSpace("write", NameOf(file))
+                 : Failed("write", NameOf(file), kFault);
 }
 
 SimFileSystem::Result<void> SimFileSystem::Resized(FileHandle file,
@@ -245,7 +247,7 @@ SimFileSystem::Result<void> SimFileSystem::Resized(FileHandle file,
                                                    std::string_view verb) {
   const uint64_t before = FileOf(file).bytes().size();
   if (size > before && size - before > SpaceLeft()) {
-    return Failed(verb, NameOf(file), kNoSpace);
+    return NoSpace(verb, NameOf(file));
   }
   Changed(HandleOf(file).number).file.Resize(size);
   return {};

@@ -93,6 +93,10 @@ struct Repair {
 Result<Repair> RepairMember(durable::FileSystem& files,
                             const durable::DiskOptions& disk, NodeId id,
                             uint64_t random);
+// A dry run of RepairMember, which changes nothing. Returns whether it would
+// set files aside, or the error with which it would refuse.
+Result<bool> WouldRepairMember(durable::FileSystem& files,
+                               const durable::DiskOptions& disk, NodeId id);
 
 // True if `disk` has a log that is not part of an unfinished restore.
 Result<bool> HasMemberLog(durable::FileSystem& files,

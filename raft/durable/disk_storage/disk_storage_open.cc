@@ -83,7 +83,8 @@ Result<void> Beginning::AcceptMetadata(const Contents& contents) const {
   }
   return Fail(ErrorCode::kBadBytes,
               fmt::format("{} is the log of another node or cluster",
-                          options_.log_directory));
+                          options_.log_directory),
+              ErrorCause::kForeignLog);
 }
 
 Result<void> Beginning::Accept(const Contents& contents,

@@ -41,8 +41,9 @@ struct DiskSpace {
 // a failed sync covered must be written again before another one can make it
 // durable.
 //
-// Every failure is kIo, and its detail one line that names the path. A file's
-// name is `directory/name`. Not safe for use by several threads at once.
+// Every failure is kIo, and its detail one line that names the path. With the
+// cause kNoSpace, the log frees some of its reserve and repeats the call. A
+// file's name is `directory/name`. Not safe for use by several threads at once.
 class FileSystem {
  public:
   virtual ~FileSystem() = default;

@@ -1,10 +1,8 @@
 #include "raft/durable/file_system/paths.h"
 
-#include <cerrno>
 #include <cstddef>
 #include <cstdint>
 #include <new>
-#include <system_error>
 #include <utility>
 
 #include "raft/base/check.h"
@@ -153,10 +151,7 @@ Result<void> ReplaceFile(FileSystem& files, std::string_view path,
 }
 
 bool IsOutOfSpace(const Error& error) {
-  const auto is = [&](int code) {
-    return error.detail.ends_with(std::generic_category().message(code));
-  };
-  return (is(ENOSPC) || is(EDQUOT)) && !error.detail.starts_with("cannot sync");
+  return error.cause == ErrorCause::kNoSpace;
 }
 
 }  // namespace raft::durable

@@ -20,9 +20,17 @@ namespace raft::durable {
 namespace {
 
 // "cannot VERB PATH: what errno says".
+std::unexpected<Error> Failed(std::string_view verb, std::string_view path,
+                              ErrorCause cause) {
+  return Fail(ErrorCode::kIo,
+              fmt::format("cannot {} {}: {}", verb, path, std::strerror(errno)),
+              cause);
+}
+
 std::unexpected<Error> Failed(std::string_view verb, std::string_view path) {
-  return Fail(ErrorCode::kIo, fmt::format("cannot {} {}: {}", verb, path,
-                                          std::strerror(errno)));
+  const bool is_full = errno == ENOSPC || errno == EDQUOT;
+  return Failed(verb, path,
+                is_full ? ErrorCause::kNoSpace : ErrorCause::kOther);
 }
 
 // Calls again what a signal interrupted before it did anything.
@@ -93,7 +101,11 @@ Result<size_t> PosixFileSystem::Read(FileHandle file, uint64_t offset,
       return ::pread(file, room.data() + read, room.size() - read,
                      static_cast<off_t>(offset + read));
     });
-    if (count < 0) return Failed("read", PathOf(file));
+    if (count < 0) {
+      return Failed(
+          "read", PathOf(file),
+          errno == EIO ? ErrorCause::kUnreadable : ErrorCause::kOther);
+    }
     if (count == 0) break;
     read += static_cast<size_t>(count);
   }
@@ -136,7 +148,9 @@ Result<void> PosixFileSystem::Preallocate(FileHandle file, uint64_t size) {
 Result<void> PosixFileSystem::SyncData(FileHandle file) {
   // Not tried again, even when a signal interrupted it: a second one may say
   // yes to what the first one has lost.
-  if (syncs_ && ::fdatasync(file) != 0) return Failed("sync", PathOf(file));
+  if (syncs_ && ::fdatasync(file) != 0) {
+    return Failed("sync", PathOf(file), ErrorCause::kOther);
+  }
   return {};
 }
 
@@ -222,7 +236,7 @@ Result<void> PosixFileSystem::SyncDirectory(std::string_view path) {
   const int reason = errno;
   ::close(directory);
   errno = reason;
-  if (!synced) return Failed("sync the directory", path);
+  if (!synced) return Failed("sync the directory", path, ErrorCause::kOther);
   return {};
 }
 

@@ -15,6 +15,7 @@
 #include <cerrno>
 #include <csignal>
 #include <cstddef>
+#include <cstdint>
 #include <cstdlib>
 #include <string>
 #include <string_view>
@@ -239,11 +240,11 @@ TEST_F(PosixFileSystemTest, AFileMayGetDescriptorZero) {
 }
 
 // For the rest of this process.
-bool DisableFallocate() {
+bool FailSystemCall(uint32_t call, uint32_t error) {
   auto code = std::to_array<sock_filter>({
       {BPF_LD | BPF_W | BPF_ABS, 0, 0, offsetof(seccomp_data, nr)},
-      {BPF_JMP | BPF_JEQ | BPF_K, 0, 1, SYS_fallocate},
-      {BPF_RET | BPF_K, 0, 0, SECCOMP_RET_ERRNO | EOPNOTSUPP},
+      {BPF_JMP | BPF_JEQ | BPF_K, 0, 1, call},
+      {BPF_RET | BPF_K, 0, 0, SECCOMP_RET_ERRNO | error},
       {BPF_RET | BPF_K, 0, 0, SECCOMP_RET_ALLOW},
   });
   const sock_fprog program = {code.size(), code.data()};
@@ -254,11 +255,39 @@ bool DisableFallocate() {
 TEST_F(PosixFileSystemTest, AFileIsExtendedWithoutFallocate) {
   const FileHandle file = Create("a", "hello");
   const auto extends = [&] {
-    return DisableFallocate() && files_.Preallocate(file, 50) &&
-           files_.Preallocate(file, 3);
+    return FailSystemCall(SYS_fallocate, EOPNOTSUPP) &&
+           files_.Preallocate(file, 50) && files_.Preallocate(file, 3);
   };
   EXPECT_EXIT(std::_Exit(extends() ? 0 : 1), testing::ExitedWithCode(0), "");
   EXPECT_EQ(files_.Size(file), 50);
+}
+
+TEST_F(PosixFileSystemTest, AnErrorHasTheCauseThatCallersCanActOn) {
+  using enum ErrorCause;
+  const FileHandle file = Create("a", "hello");
+  std::array<char, 1> room = {};
+  const auto read = [&] { return files_.Read(file, 0, room); };
+  const auto write = [&] { return files_.Write(file, 0, "x"); };
+  const auto sync = [&] { return files_.SyncData(file); };
+  const auto sync_directory = [&] { return files_.SyncDirectory(directory_); };
+  const auto expect = [](uint32_t call, uint32_t error, const auto& operation,
+                         ErrorCause cause) {
+    const auto has_cause = [&] {
+      if (!FailSystemCall(call, error)) return false;
+      const auto result = operation();
+      return !result && result.error().cause == cause;
+    };
+    EXPECT_EXIT(std::_Exit(has_cause() ? 0 : 1), testing::ExitedWithCode(0), "")
+        << "system call " << call << ", errno " << error;
+  };
+  expect(SYS_pwrite64, ENOSPC, write, kNoSpace);
+  expect(SYS_pwrite64, EDQUOT, write, kNoSpace);
+  expect(SYS_pwrite64, EIO, write, kOther);
+  expect(SYS_pread64, EIO, read, kUnreadable);
+  expect(SYS_pread64, EBADF, read, kOther);
+  // A repeated fsync could succeed for bytes that the first one has lost.
+  expect(SYS_fdatasync, ENOSPC, sync, kOther);
+  expect(SYS_fsync, ENOSPC, sync_directory, kOther);
 }
 
 }  // namespace

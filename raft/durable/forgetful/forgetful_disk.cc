@@ -75,10 +75,12 @@ bool ForgetfulDisk::HasFault(std::string_view fault) {
 Result<void> ForgetfulDisk::Try(std::string_view fault, std::string_view verb,
                                 std::string_view what) {
   if (!HasFault(fault)) return {};
-  return Fail(ErrorCode::kIo,
-              fmt::format("cannot {} {}: {}", verb, what,
-                          fault == "space" ? "No space left on device"
-                                           : "Input/output error"));
+  const bool is_full = fault == "space";
+  return Fail(
+      ErrorCode::kIo,
+      fmt::format("cannot {} {}: {}", verb, what,
+                  is_full ? "No space left on device" : "Input/output error"),
+      is_full ? ErrorCause::kNoSpace : ErrorCause::kOther);
 }
 
 Result<void> ForgetfulDisk::MayLeak(ForgetfulFile& file) {

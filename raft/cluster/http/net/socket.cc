@@ -36,12 +36,6 @@ Error NetworkError(std::string_view what, const error_code& error) {
   return {ErrorCode::kIo, fmt::format("{}: {}", what, error.message())};
 }
 
-constexpr std::string_view kHandshake = "TLS";
-
-bool IsHandshakeFailure(const Error& error) {
-  return error.Text().starts_with(fmt::format("{}: ", kHandshake));
-}
-
 namespace {
 
 constexpr size_t kReadBytesMin = 4 << 10;
@@ -170,7 +164,9 @@ class SocketOf : public Socket,
               [self = this->shared_from_this(), shared](error_code error) {
                 self->patience_.EndRead();
                 if (!error) return (*shared)({});
-                (*shared)(std::unexpected(self->ErrorOf(kHandshake, error)));
+                Error failure = self->ErrorOf("TLS", error);
+                failure.cause = ErrorCause::kTlsHandshake;
+                (*shared)(std::unexpected(std::move(failure)));
               });
   }
 

@@ -71,9 +71,6 @@ class Socket {
 using SocketPtr = std::shared_ptr<Socket>;
 using OnConnected = MoveOnlyFunction<void(Result<SocketPtr>)>;
 
-// True if Connect has reached a listener, and the TLS handshake has failed.
-bool IsHandshakeFailure(const Error& error);
-
 // Connects to `address`, within `limit`; looking up its name has the resolver's
 // own patience, in a thread of its own, so that a slow one delays nobody.
 // A name's addresses are tried in parallel, each a little later than the last

@@ -112,7 +112,8 @@ Result<Recoverable> Survivor::Find(StateMachine& machine) {
   if (!owner.empty() && owner != disk_.metadata.value_or(owner)) {
     return Fail(ErrorCode::kBadBytes,
                 fmt::format("{} is the log of another node or cluster",
-                            found->log_directory));
+                            found->log_directory),
+                ErrorCause::kForeignLog);
   }
   if (found->checkpoint_max > found->last.index) {
     return Fail(ErrorCode::kBadState,

@@ -24,10 +24,11 @@ std::unexpected<Error> NoRepair(std::string why) {
 }
 
 std::unexpected<Error> ReplaceOrForce(std::string_view why) {
-  return NoRepair(fmt::format(
-      "{}. If the other members have a leader, replace the member; otherwise "
-      "force a new cluster",
-      why));
+  return Fail(ErrorCode::kBadState,
+              fmt::format("{}. If the other members have a leader, replace the "
+                          "member; otherwise force a new cluster",
+                          why),
+              ErrorCause::kBeyondRepair);
 }
 
 // A directory of release 0.6.0 stores no voters, so the published members stand
@@ -161,16 +162,39 @@ Result<std::string> Diagnose(durable::FileSystem& files,
   }
   if (sound.error().code != ErrorCode::kBadBytes)
     return std::unexpected(sound.error());
+  if (sound.error().cause == ErrorCause::kForeignLog) {
+    return Fail(ErrorCode::kBadState, sound.error().detail,
+                ErrorCause::kForeignLog);
+  }
   Result<void> begun = CheckRepairable(files, disk, id, record);
   if (begun) begun = BeginRepair(files, disk, record);
   if (begun) return std::string(sound.error().Text());
   return Fail(
       begun.error().code,
       fmt::format("{}. Member {} cannot be repaired: {}. Keep its files",
-                  sound.error().Text(), id, begun.error().Text()));
+                  sound.error().Text(), id, begun.error().Text()),
+      begun.error().cause);
+}
+
+// A large snapshot is verified in pieces, and is not loaded.
+durable::DiskOptions WithChunks(durable::DiskOptions disk) {
+  disk.snapshot_chunk_bytes =
+      disk.snapshot_chunk_bytes.value_or(durable::kUsualWriteBytes);
+  return disk;
 }
 
 }  // namespace
+
+Result<bool> WouldRepairMember(durable::FileSystem& files,
+                               const durable::DiskOptions& disk, NodeId id) {
+  Result<IdentityRecord> record =
+      ReadIdentityRecord(files, disk.snapshot_directory);
+  if (!record) return std::unexpected(record.error());
+  const Result<std::string> damage =
+      Diagnose(files, WithChunks(disk), id, *record);
+  if (!damage) return std::unexpected(damage.error());
+  return record->repair != RepairPhase::kNone;
+}
 
 Result<Repair> RepairMember(durable::FileSystem& files,
                             const durable::DiskOptions& disk, NodeId id,
@@ -179,10 +203,8 @@ Result<Repair> RepairMember(durable::FileSystem& files,
       ReadIdentityRecord(files, disk.snapshot_directory);
   if (!record) return std::unexpected(record.error());
   const std::string stored = EncodeIdentityRecord(*record);
-  durable::DiskOptions options = disk;
+  durable::DiskOptions options = WithChunks(disk);
   if (options.log.number == 0) options.log.number = DerivedId("log", random);
-  options.snapshot_chunk_bytes =
-      disk.snapshot_chunk_bytes.value_or(durable::kUsualWriteBytes);
   const Result<std::string> damage = Diagnose(files, options, id, *record);
   if (!damage) return std::unexpected(damage.error());
   if (damage->empty()) return Repair();

@@ -163,7 +163,8 @@ raft::Result<std::unique_ptr<raft::LogStore>> OpenLog(
       // Opening the log explains a missing directory.
       if ((*files)()->Kind(options.log_directory) != raft::durable::PathKind::kNothing) {
         return raft::Fail(repair.error().code,
-                          fmt::format("--repair: {}", repair.error().Text()));
+                          fmt::format("--repair: {}", repair.error().Text()),
+                          repair.error().cause);
       }
     } else if (repair->set_aside.empty()) {
       Log(&logger, raft::LogLevel::kWarn,

@@ -35,7 +35,8 @@ std::unexpected<raft::Error> FlagError(std::string_view flag,
                                        const raft::Error& error,
                                        std::string_view advice = "") {
   return raft::Fail(error.code,
-                    fmt::format("{}: {}{}", flag, error.Text(), advice));
+                    fmt::format("{}: {}{}", flag, error.Text(), advice),
+                    error.cause);
 }
 
 raft::Result<void> RestoreMember(FileSystem& files, const Flags& flags,
@@ -99,7 +100,9 @@ raft::Result<void> ForceMember(FileSystem& files, const Flags& flags,
       converts ? ForceNewClusterFrom(files, raftexample, cluster, machine)
                : ForceNewCluster(files, cluster, machine);
   if (!state) {
-    const bool is_unusable = state.error().code == raft::ErrorCode::kBadBytes;
+    const bool is_unusable =
+        state.error().code == raft::ErrorCode::kBadBytes &&
+        state.error().cause != raft::ErrorCause::kForeignLog;
     return FlagError(
         "--force-new-cluster", state.error(),
         is_unusable ? ". Force another member, or restore a backup" : "");
