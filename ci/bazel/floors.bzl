@@ -95,7 +95,7 @@ ROOMS = {
     "harness/conformance": _CHOSEN + _HTTP + ["harness/backends/node", "harness/node_sim", "raft/cluster/http/peer", "raft/cluster/node", "raft/example/sqlite"],
     "harness/script": _RUN + ["harness/flags"],
     "harness/canary": _SEARCH,
-    "harness/bench": _SEARCH + ["harness/lin"],
+    "harness/bench": _SEARCH,
     "harness/bugs": _WORLD + ["harness/flags"],
     "harness/chaos/supervisor": [],
     "harness/chaos": ["raft/example/kv_server"],

@@ -2,7 +2,7 @@
 
     ci/interop wal      each side reads and continues the other's log
     ci/interop cluster  kv_server and etcd's raftexample form one cluster
-    ci/interop bench    compare the log and the key-value server with etcd's
+    ci/interop bench    compare the key-value server with etcd
 
 `wal` checks that:
   - Raftproof and etcd can take turns writing random logs;
@@ -25,8 +25,8 @@ import subprocess
 import sys
 import tempfile
 
-from harness.interop import (cluster_stories, interop_logs, log_speed,
-                             raftexample, service_baseline, service_speed)
+from harness.interop import (cluster_stories, interop_logs, raftexample,
+                             service_speed)
 from harness.support import children, units
 from harness.support.building import Failed, build, build_go
 from harness.support.paths import ROOT
@@ -91,38 +91,16 @@ def cluster(_):
     sys.exit(cluster_stories.run(example, server, raftproof, folder))
 
 
-def working_folder(options):
-    options.folder.mkdir(parents=True, exist_ok=True)
-    return tempfile.TemporaryDirectory(dir=options.folder)
-
-
 def bench(options):
-    if options.baseline and not os.access(options.baseline, os.X_OK):
-        refuse(f"--baseline {options.baseline} is not a program")
-    if options.alone:
-        wal, = build("//harness/bench:wal_bench", config=("--config=opt",))
-        with working_folder(options) as folder:
-            log_speed.measure(wal, folder, options.megabytes)
-        return
     wal, load, server = build(
         "//harness/bench:wal_bench", "//harness/bench:kv_load",
         "//raft/example/kv_server:kv_server", config=("--config=opt",))
-    with working_folder(options) as folder:
-        if options.baseline:
-            service_baseline.compare(server, options.baseline, load,
-                                     pathlib.Path(folder), options.rounds,
-                                     options.seconds)
-            return
-        if options.only != "service":
-            etcds = build_go(OUT / "go_bench", "harness/interop/bench.go")
-            log_speed.compare(wal, etcds, folder, options.rounds,
-                              options.megabytes)
-        if options.only != "log":
-            etcd_load = build_go(OUT / "etcd_load",
-                                 "harness/interop/etcd_load.go")
-            service_speed.compare((server, "etcd", load, etcd_load, wal),
-                                  pathlib.Path(folder), options.rounds,
-                                  options.seconds)
+    etcd_load = build_go(OUT / "etcd_load", "harness/interop/etcd_load.go")
+    options.folder.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(dir=options.folder) as folder:
+        service_speed.compare((server, "etcd", load, etcd_load, wal),
+                              pathlib.Path(folder), options.rounds,
+                              options.seconds)
 
 
 def parse_options():
@@ -143,26 +121,13 @@ def parse_options():
     commands.add_parser("cluster").set_defaults(run=cluster)
     measured = commands.add_parser("bench")
     measured.set_defaults(run=bench)
-    measured.add_argument("--only", choices=("log", "service"),
-                          help="measure only the log, or only the key-value "
-                               "server")
-    measured.add_argument("--baseline", metavar="PROGRAM",
-                          type=lambda path: pathlib.Path(path).resolve(),
-                          help="compare puts with this build of kv_server "
-                               "instead of etcd")
+    measured.add_argument("--only", choices=("service",),
+                          help="the benchmark to run: the key-value server")
     measured.add_argument("--folder", type=pathlib.Path, default=OUT,
                           help="working directory, on the disk to measure "
                                "(default: out/interop)")
     measured.add_argument("--rounds", type=units.count, default=3,
                           help="repetitions; medians are printed (default: 3)")
-    measured.add_argument("--megabytes", type=units.count, default=1000,
-                          help="size of the log for the recovery benchmark "
-                               "(default: 1000)")
-    measured.add_argument("--alone", action="store_true",
-                          help="measure only Raftproof's speed and memory use "
-                               "for writing, opening and reading the log; use "
-                               "this for large logs, which etcd loads into "
-                               "memory")
     measured.add_argument("--seconds", type=units.seconds, default=3,
                           help="duration of each server load test per round "
                                "(default: 3)")

@@ -10,7 +10,6 @@ import pathlib
 import statistics
 import subprocess
 
-from harness.interop import log_speed
 from harness.interop.mixed_clusters import Cluster, await_that
 
 CLIENTS = (1, 8, 64, 512)
@@ -156,8 +155,12 @@ def aims(clients, ours, etcds, bare):
     yield f"at most 1/{share} of etcd's CPU time", cpu <= 1 / share, cpu
 
 
+def number(value):
+    return f"{value:.0f}" if value >= 100 else f"{value:.1f}"
+
+
 def row(what, ours, etcds, rest=""):
-    print(ROW.format(what, log_speed.number(ours), log_speed.number(etcds),
+    print(ROW.format(what, number(ours), number(etcds),
                      f"{ours / etcds:.2f}", rest), flush=True)
 
 
@@ -194,7 +197,7 @@ def compare(programs, folder, rounds, seconds):
             sides.append(Side(stack.enter_context(kind(program, place, 3)),
                               client))
         for clients in CLIENTS:
-            bare, = log_speed.run(wal, folder / "bare", "bare", 1, 100, 1)
+            bare = float(subprocess.check_output((wal, folder / "bare")))
             tune_etcd(sides[1], "put", clients)
             count, took = sides[0].cluster.syncs()
             ours, etcds = measure(sides, "put", clients, rounds, seconds)

@@ -184,8 +184,7 @@ def main() -> None:
     except Failed as error:
         parser.error(str(error))
     if not mutants:
-        print("No mutants are selected. //harness/bench:search_bench compares "
-              "abstract states.")
+        print("No mutants are selected.")
         return
     groups = [[name] for name in mutants] if options.alone else switches.groups(mutants)
     say(f"--seed {options.seed}; building {len(mutants)} mutants (the first build "
