@@ -3,12 +3,11 @@
     ci/nightly                          all parts
     ci/nightly --only weekly            the parts of a tier
     ci/nightly --only chaos --for 8h    one part, for longer
-    ci/nightly --only stress,fuzz
+    ci/nightly --only stress,asan
 
 CI runs the tier `nightly` every night, and `weekly` every week and before a
-release. The nightly campaign does the work of the tier `campaigns`. The list
-has each part's time limit in CI, with its builds. --for sets the time of the
-parts that list how long they run.
+release. The list has each part's time limit in CI, with its builds. --for sets
+the time of the parts that list how long they run.
 
 Continues after a failure, and ends with each part's time and counts. The last
 line is `N passed, N failed`. Exit codes: 0 all passed, 1 a check failed, 2 bad
@@ -235,17 +234,6 @@ TIERS = {"nightly": {
     "strict": Part(lambda _: test("strict", "//...", "//ci:embedder_tests"),
                    "the layering check, and all tests with each file compiled "
                    "alone", limit=LONG),
-}, "campaigns": {
-    "campaign": Part(timed("ci/campaign", "--for"),
-                     "simulated clusters (ci/campaign)", 60, output="out/campaign"),
-    "fuzz": Part(timed("ci/fuzz", "--share"), "all fuzz targets (ci/fuzz)", 60,
-                 output="out/fuzz"),
-    "server": Part(timed("ci/campaign", "--engines", "server", "--for"),
-                   "whole servers in virtual time", 30, output="out/campaign"),
-    "rapidcheck": Part(timed("ci/campaign", "--engines", "rapidcheck", "--for"),
-                       "RapidCheck's schedules from fresh seeds", 10,
-                       output="out/campaign"),
-    "coverage": Part(once("ci/campaign", "coverage"), "code coverage of each engine"),
 }, "weekly": {
     "fuzz-edges": Part(
         fuzz_edges, "edge coverage grows for every fuzz target with and without "

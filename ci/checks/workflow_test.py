@@ -251,10 +251,9 @@ def check_pull_requests(host):
 
 
 def check_parts(host):
-    """The schedules run each part once, except those of the nightly campaign."""
+    """The schedules run each part once."""
     host.workflow = yaml.safe_load(PARTS.read_text())
-    for host.run_id, when in zip(("nightly", "weekly"), host.workflow[True]["schedule"],
-                                 strict=True):
+    for host.run_id, when in zip(nightly.TIERS, host.workflow[True]["schedule"], strict=True):
         host.values = {"inputs.tier": "", "github.event.schedule": when["cron"]}
         host.job("list")
         rows = {row["name"]: row
