@@ -23,6 +23,7 @@ COPIED = ("ci/bazel/compiler.bzl",
           "ci/linting/linters.py", "ci/linting/sources.py",
           "ci/linting/precompiled.py", "ci/linting/tidy.py",
           "ci/linting/tools.py", "harness/support/children.py",
+          "harness/support/command_line.py",
           ".clang-format", ".clang-tidy", ".gitignore", "ruff.toml")
 GO = 'package main\n\nimport "fmt"\n\nfunc main() { fmt.Printf("%d", 1) }\n'
 GOOD = {

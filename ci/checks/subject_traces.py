@@ -1,5 +1,7 @@
 """Checks the traces in corpus/subjects/NAME/ against `ci/subject NAME`.
 
+    ci/subject_traces libraft
+
 Each line of a folder's index.txt has a trace, its invariant and its greatest
 allowed number of actions. The trace must violate that invariant, and
 docs/bugs-found.md must list it. Unless the invariant is `progress`, the
@@ -9,7 +11,6 @@ The last line is `N passed, N failed`. Exit codes: 0 all passed, 1 a check
 failed, 2 bad usage or a failed build.
 """
 
-import argparse
 import concurrent.futures
 import dataclasses
 import json
@@ -24,6 +25,7 @@ from typing import Any
 
 from harness.campaign.build import built_program
 from harness.campaign.store import Refused
+from harness.support.command_line import Parser
 from harness.support.paths import ROOT
 
 CORPUS = ROOT / "corpus/subjects"
@@ -141,9 +143,7 @@ def check_folder(checker: Checker, folder: pathlib.Path) -> Iterator[bool]:
 
 def main() -> int:
     known = sorted(path.name for path in CORPUS.iterdir() if path.is_dir())
-    parser = argparse.ArgumentParser(
-        prog="ci/subject_traces", description=__doc__,
-        formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = Parser("ci/subject_traces", __doc__)
     parser.add_argument("names", nargs="*", metavar="NAME", help="the subjects "
                         f"(default: all except {', '.join(NIGHTLY_ONLY)})")
     parser.add_argument("--program", type=pathlib.Path, metavar="FILE",

@@ -24,14 +24,13 @@ import tempfile
 from ci.linting import linters, sources, tidy, tools
 from ci.linting.precompiled import Precompiled
 from harness.support import children
+from harness.support.command_line import Parser
 
 BATCHES_TO_PRECOMPILE = 6  # Fewer do not repay it.
 
 
 def parse() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(
-        prog="ci/lint", description=__doc__,
-        formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = Parser("ci/lint", __doc__)
     parser.add_argument("paths", nargs="*", type=pathlib.Path, metavar="PATH",
                         help="files and folders to lint (the whole tree)")
     parser.add_argument("--jobs", type=int, metavar="N",

@@ -11,13 +11,13 @@ on, with headers and files for pkg-config and CMake. See docs/install.md.
 Exit codes: 0 success; 2 invalid usage, a failed build or a write error.
 """
 
-import argparse
 import pathlib
 import shlex
 import sys
 
 from ci.packaging import build, installed, layout
 from harness.support import children
+from harness.support.command_line import Parser
 from harness.support.paths import ROOT
 
 
@@ -27,9 +27,7 @@ def refuse(why):
 
 
 def parse():
-    parser = argparse.ArgumentParser(
-        prog="ci/install", description=__doc__,
-        formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = Parser("ci/install", __doc__)
     parser.add_argument("--prefix", metavar="DIR", type=pathlib.Path,
                         required=True, help="the folder, such as /usr/local")
     parser.add_argument("components", nargs="*", metavar="COMPONENT",

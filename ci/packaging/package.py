@@ -10,7 +10,6 @@ Exit codes: 0 success; 2 invalid usage, a failed build, or a program that needs
 a shared library other than libc, libstdc++ and OpenSSL 3.
 """
 
-import argparse
 import lzma
 import os
 import pathlib
@@ -23,6 +22,7 @@ import time
 from ci.packaging import build, debian, elf, installed, layout
 from ci.packaging.build import PackagingError, Products
 from harness.support import children
+from harness.support.command_line import Parser
 from harness.support.paths import ROOT
 
 TOOLS = ("dpkg-deb", "dpkg-shlibdeps", "readelf")
@@ -96,9 +96,7 @@ def package(out: pathlib.Path) -> list[pathlib.Path]:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(
-        prog="ci/package", description=__doc__,
-        formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = Parser("ci/package", __doc__)
     parser.add_argument("--out", metavar="DIR", type=pathlib.Path,
                         required=True, help="the folder for the packages")
     try:

@@ -43,6 +43,7 @@ from harness.mutation.mutant_programs import (
 from harness.mutation.planted_bugs import planted_bugs
 from harness.mutation.regression_traces import traces_in
 from harness.support import building, children
+from harness.support.command_line import Parser
 from harness.support.paths import ROOT
 
 
@@ -123,8 +124,7 @@ def show(title: str, lines: list[str]) -> None:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(prog="ci/refresh", description=__doc__,
-                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = Parser("ci/refresh", __doc__)
     parser.add_argument("--large", action="store_true",
                         help="also recount the large and huge models, in up to 8 GB")
     parser.add_argument("--seeds-only", action="store_true",

@@ -13,7 +13,6 @@ The exit code is Bazel's: 0 passed, 1 the build failed, 2 bad usage, 3 a test
 failed, 4 no test matches.
 """
 
-import argparse
 import os
 import pathlib
 import subprocess
@@ -21,6 +20,7 @@ import sys
 
 from ci.testing import changed
 from harness.support import children
+from harness.support.command_line import Parser
 from harness.support.namespaces import why_forbidden
 from harness.support.paths import ROOT
 
@@ -60,10 +60,9 @@ def split(words: list[str]) -> tuple[list[str], list[str]]:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(
-        prog="ci/test", description=__doc__, allow_abbrev=False,
-        usage="ci/test [--changed [--base COMMIT]] [BAZEL OPTION...] [TARGET...]",
-        formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = Parser(
+        "ci/test", __doc__, allow_abbrev=False,
+        usage="ci/test [--changed [--base COMMIT]] [BAZEL OPTION...] [TARGET...]")
     parser.add_argument("--changed", action="store_true",
                         help="test only the changed packages, and any TARGET")
     parser.add_argument("--base", metavar="COMMIT",

@@ -20,6 +20,7 @@ import tempfile
 import time
 
 from harness.support import children
+from harness.support.command_line import Parser
 from harness.support.paths import ROOT
 
 JOBS = {
@@ -76,9 +77,7 @@ def commit_of(name: str) -> str:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(
-        prog="ci/build_time", description=__doc__,
-        formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = Parser("ci/build_time", __doc__)
     parser.add_argument("--against", type=commit_of, metavar="COMMIT",
                         help="measure this commit too")
     parser.add_argument("--only", choices=JOBS, help="measure only this job")

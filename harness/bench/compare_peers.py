@@ -15,7 +15,6 @@ Instructions are counted with valgrind, and CPU time is measured without it.
 This command runs `ci/setup --peers` to install what it needs.
 """
 
-import argparse
 import itertools
 import pathlib
 import subprocess
@@ -23,6 +22,7 @@ import sys
 
 from harness.bench import peer_costs
 from harness.support import building, children, units
+from harness.support.command_line import Parser
 
 OUT = building.ROOT / "out/peers"
 DIFFERENCES = """
@@ -85,9 +85,7 @@ def compare(options):
 
 
 def parse_options():
-    parser = argparse.ArgumentParser(
-        prog="ci/compare_peers", description=__doc__,
-        formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = Parser("ci/compare_peers", __doc__)
     parser.add_argument("--ours", type=pathlib.Path, metavar="PROGRAM",
                         help="use this library_bench instead of building one")
     parser.add_argument("--nodes", type=units.count, nargs="+", default=(3, 5),

@@ -1,5 +1,7 @@
 """Measures how fast the harness tests each subject.
 
+    ci/subject_speed etcd --for 5s
+
 Prints, for each adapter of ci/subject, the actions per CPU second of both
 processes, the harness's share of that time, and the harness's time for one
 request. The last column divides that by the CPU time of a bare round trip over
@@ -18,6 +20,7 @@ import tempfile
 from typing import Any
 
 from harness.support import building, children, units
+from harness.support.command_line import Parser
 from harness.support.paths import ROOT
 from harness.support.toolchain import tool
 
@@ -79,9 +82,7 @@ def measure(options: argparse.Namespace, folder: pathlib.Path) -> None:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(
-        prog="ci/subject_speed", description=__doc__,
-        formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = Parser("ci/subject_speed", __doc__)
     parser.add_argument("adapter", nargs="*", default=DEFAULT_ADAPTERS,
                         help=f"default: {' '.join(DEFAULT_ADAPTERS)}")
     parser.add_argument("--for", dest="seconds", type=units.seconds, default=20,

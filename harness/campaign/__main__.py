@@ -6,19 +6,15 @@ import sys
 
 from harness.campaign import called
 from harness.support import pipes
+from harness.support.command_line import HELP_FLAGS
 
 DESCRIPTION = f"""\
-Tests the library under random faults, and records the violations and the
-coverage in a store. In a checkout, it first builds whatever is missing.
+Tests the library, a state machine or another Raft under random faults, and
+records the violations and the coverage in a store. In a checkout, it first builds whatever is missing.
 
-    {called.CAMPAIGN} [--for 10m] [--jobs N] [OPTION...]
-    {called.CAMPAIGN} --subject COMMAND [OPTION...]
-    {called.CAMPAIGN} batch --slurm N --for 8h --store DIR
-    {called.CAMPAIGN} MODE ...
-
-The default is one minute on all cores. Options that are not listed here go to
-the simulator; `{called.CAMPAIGN} run --help` lists them. Arguments after
-`--` go to libFuzzer.
+    {called.CAMPAIGN} --for 10m
+    {called.CAMPAIGN} --program ./bank
+    {called.CAMPAIGN} --subject ./adapter
 
 Modes (each has its own --help):
     batch     search for violations until the time is up (the default)
@@ -42,14 +38,14 @@ def main():
     mode = "batch"
     if words and words[0] == "run":  # As `raftproof run` is called.
         words = words[1:]
-        if {"-h", "--help"} & set(words):
+        if asked := HELP_FLAGS & set(words):
             from harness.campaign.build import built_program
             from harness.campaign.program import Program
             from harness.campaign.store import Refused
             try:
                 built = (words[words.index("--program") + 1]
                          if "--program" in words[:-1] else built_program())
-                return Program(built).run("run", "--help").returncode
+                return Program(built).run("run", *asked).returncode
             except (Refused, OSError) as refused:
                 print(f"{called.CAMPAIGN}: {refused}", file=sys.stderr)
                 return 2

@@ -1,23 +1,5 @@
 #!/usr/bin/env python3
-"""Chaos testing: injects process, network and disk faults into clusters of real
-servers, and checks every response that their clients receive.
-
-Each trial has its own cluster and seed; the seed determines the fault schedule.
-After the faults are healed, the trial checks that:
-  - the cluster has a leader, and each member accepts a write;
-  - the client history is linearizable;
-  - no acknowledged write is lost, and all members have the same state;
-  - a member stops at an entry that it cannot apply.
-
-A failing trial's logs, data and history are saved in OUT/SEED/. The reports are
-OUT/report.html, OUT/report.json and OUT/report.xml (JUnit).
-
-With --server, it tests any Linux server in virtual time. The seed then
-determines the whole trial, and a failure is minimized and repeats exactly.
-
-Exit codes: 0 no violation, 1 a violation, 2 bad usage or the test could not
-run, 3 linearizability undecided or no verdict, 130 interrupted.
-"""
+"""The command line of chaos tests."""
 
 import argparse
 import os
@@ -36,10 +18,25 @@ from harness.chaos.supervised import flags as server_flags
 from harness.chaos.supervised import search
 from harness.chaos.trial import SUBJECTS, Trial, members_of
 from harness.support import children, installation
+from harness.support.command_line import Parser
 from harness.support.units import seconds
 
 CHAOS = installation.command("chaos")
 RAFTPROOF = installation.command("raftproof")
+DESCRIPTION = f"""Injects process, network and disk faults into clusters of real
+servers, and checks every response that their clients receive.
+
+    {CHAOS} --for 10m
+    {CHAOS} --faults kill,cut --seed 7
+    {CHAOS} --server etcd --runs 20
+
+A seed determines the faults of a trial of kv_server. With --server, it determines
+the whole trial of any Linux server, and a failure is minimized and repeats
+exactly. See docs/chaos-testing.md."""
+EXIT_CODES = """Exit codes: 0 no violation, 1 a violation, 2 bad usage or the test
+could not run, 3 linearizability undecided or no verdict, 130 interrupted."""
+BUGS = f"""`{CHAOS} --bugs NAME,NAME` checks that these mutants are found. It has
+its own --help."""
 SUBJECT_FAULTS = {"etcd": etcd.FAULTS, "mixed": mixed.FAULTS}
 SUBJECT_NAMES = {"mixed": "kv_server and etcd's raftexample in one cluster"}
 
@@ -59,13 +56,17 @@ def fault_names(text, known=FAULTS, default=FAULTS):
 def parse(arguments=None):
     faults = "".join(f"\n  {name:10}{fault.help}"
                      for name, fault in FAULTS.items())
-    parser = argparse.ArgumentParser(
-        prog=CHAOS, description=__doc__,
-        epilog=f"faults:{faults}\n\n{server_flags.EPILOG}",
-        formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = Parser(
+        CHAOS, DESCRIPTION, epilog=EXIT_CODES,
+        common="--for --seed --faults --members --until-fall --out --build "
+               "--server --runs --replay",
+        details=f"faults:{faults}\n\n{server_flags.EPILOG}\n\n"
+                + BUGS * installation.HAS_CHECKOUT)
     parser.add_argument("kv_server", help=argparse.SUPPRESS)
     parser.add_argument("raftproof", help=argparse.SUPPRESS)
-    parser.add_argument("--build", help=argparse.SUPPRESS)  # Of kv_server.
+    parser.add_argument("--build", metavar="NAME",
+                        help="build kv_server with asan, tsan or opt"
+                        if installation.HAS_CHECKOUT else argparse.SUPPRESS)
     parser.add_argument("--for", dest="seconds", type=seconds, metavar="TIME",
                         help="total time, like 30s, 10m or 2h (default: 1m)")
     parser.add_argument("--seed", type=int, metavar="N",

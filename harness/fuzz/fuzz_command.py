@@ -14,7 +14,6 @@ Exit codes: 0 no failure, 1 a target failed or did not build, 2 bad usage,
 3 a target made no new run, 130 interrupted.
 """
 
-import argparse
 import collections
 import math
 import os
@@ -36,6 +35,7 @@ from harness.campaign.slices import Slice
 from harness.campaign.store import Refused, Store
 from harness.fuzz.session import Session, Verdict
 from harness.support import building, children, fuzz_coverage, units
+from harness.support.command_line import Parser
 from harness.support.paths import ROOT
 
 PROFILED = "-profiled"
@@ -222,9 +222,7 @@ def fuzz_all(targets, variant, options):
 
 
 def main():
-    parser = argparse.ArgumentParser(
-        prog="ci/fuzz", description=__doc__,
-        formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = Parser("ci/fuzz", __doc__)
     parser.add_argument("target", nargs="*",
                         help="fuzz targets, like wire_fuzz (default: all)")
     time = parser.add_mutually_exclusive_group()

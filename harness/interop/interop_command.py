@@ -16,7 +16,6 @@ This command runs `ci/setup --interop` to install Debian's etcd packages. The
 last line of `wal` and `cluster` is `N passed, N failed`.
 """
 
-import argparse
 import os
 import pathlib
 import random
@@ -29,6 +28,7 @@ from harness.interop import (cluster_stories, interop_logs, raftexample,
                              service_speed)
 from harness.support import children, units
 from harness.support.building import Failed, build, build_go
+from harness.support.command_line import Parser
 from harness.support.paths import ROOT
 
 OUT = ROOT / "out/interop"
@@ -104,13 +104,13 @@ def bench(options):
 
 
 def parse_options():
-    parser = argparse.ArgumentParser(
-        prog="ci/interop", description=__doc__,
-        formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = Parser("ci/interop", __doc__)
     commands = parser.add_subparsers(required=True, metavar="COMMAND",
                                      help="wal, cluster or bench; each has "
                                           "--help")
-    tried = commands.add_parser("wal")
+    tried = commands.add_parser(
+        "wal", description="Checks that each side reads and continues the "
+        "other's log.\n\n    ci/interop wal --histories 100")
     tried.set_defaults(run=wal)
     tried.add_argument("--histories", type=units.count, default=1000,
                        help="random logs that each side starts (default: 1000)")
@@ -118,11 +118,13 @@ def parse_options():
                        help="random corruptions to try (default: 1000)")
     tried.add_argument("--seed", type=int, default=1,
                        help="random seed (default: 1)")
-    commands.add_parser("cluster").set_defaults(run=cluster)
-    measured = commands.add_parser("bench")
+    commands.add_parser(
+        "cluster", description="Runs kv_server and etcd's raftexample in one "
+        "cluster.\n\n    ci/interop cluster").set_defaults(run=cluster)
+    measured = commands.add_parser(
+        "bench", description="Compares the speed of kv_server with etcd's."
+        "\n\n    ci/interop bench --rounds 5")
     measured.set_defaults(run=bench)
-    measured.add_argument("--only", choices=("service",),
-                          help="the benchmark to run: the key-value server")
     measured.add_argument("--folder", type=pathlib.Path, default=OUT,
                           help="working directory, on the disk to measure "
                                "(default: out/interop)")

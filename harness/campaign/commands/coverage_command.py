@@ -1,6 +1,5 @@
 """The mode `coverage`: what each engine reaches of the library's code."""
 
-import argparse
 import collections
 import dataclasses
 import os
@@ -22,14 +21,16 @@ from harness.campaign.slices import Slice
 from harness.campaign.owner import claim
 from harness.campaign.store import Refused, Store
 from harness.support import units
+from harness.support.command_line import Parser
 from harness.support.ran import ended
 
 CONFIG = "--config=cover"
 SECONDS = 10
-DESCRIPTION = """Measures which functions, lines and branches of the library
-and of kv_server each engine covers, and the share of the mutation sites on those
-lines. Builds instrumented programs, runs each engine of the simulator for a
-short time, runs each property once, and replays the corpus of each fuzz target.
+DESCRIPTION = f"""Measures the functions, lines, branches and mutation sites
+of the library and of kv_server that each engine covers.
+
+    {called.CAMPAIGN} coverage --for 30s
+
 `pr` uses the result to choose engines, and `report` lists the uncovered code."""
 EXIT_CODES = """Exit codes: 0 success, 2 bad usage or a failed build, 3 an engine
 failed or wrote no coverage data."""
@@ -75,9 +76,7 @@ def engines_of(store, chosen):
 
 
 def main(words, _):
-    parser = argparse.ArgumentParser(
-        prog=f"{called.CAMPAIGN} coverage", description=DESCRIPTION,
-        epilog=EXIT_CODES)
+    parser = Parser(f"{called.CAMPAIGN} coverage", DESCRIPTION, epilog=EXIT_CODES)
     add_store(parser)
     parser.add_argument("--for", dest="seconds", type=units.seconds,
                         default=SECONDS, metavar="TIME",

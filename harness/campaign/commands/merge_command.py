@@ -1,6 +1,5 @@
 """The mode `merge`: adds what other stores know."""
 
-import argparse
 import pathlib
 import sys
 
@@ -9,17 +8,20 @@ from harness.campaign.commands.options import add_store
 from harness.campaign.merge import doubled, merge
 from harness.campaign.store import Refused, Store
 from harness.campaign.wording import count
+from harness.support.command_line import Parser
 
-DESCRIPTION = """Adds the violations, campaign records, coverage and fuzz inputs
-of other stores to this one. Merging is idempotent, and the order does not
-matter. Reports campaigns that ran the same seeds."""
+DESCRIPTION = f"""Adds the violations, campaign records, coverage and fuzz inputs
+of other stores to this one.
+
+    {called.CAMPAIGN} merge shard1 shard2 --store all
+
+Merging is idempotent, and the order does not matter. It reports campaigns that
+ran the same seeds."""
 EXIT_CODES = "Exit codes: 0 success, 2 bad usage or input."
 
 
 def main(words, _):
-    parser = argparse.ArgumentParser(
-        prog=f"{called.CAMPAIGN} merge", description=DESCRIPTION,
-        epilog=EXIT_CODES)
+    parser = Parser(f"{called.CAMPAIGN} merge", DESCRIPTION, epilog=EXIT_CODES)
     parser.add_argument("other", nargs="+", type=pathlib.Path,
                         help="a store to merge from")
     add_store(parser)

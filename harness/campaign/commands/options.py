@@ -10,7 +10,10 @@ from harness.campaign.acknowledged import Acknowledged
 from harness.campaign.store import USUAL
 from harness.campaign.subject import add_subject
 from harness.support import units
+from harness.support.command_line import Parser
 
+DETAILS = f"""Other options go to the simulator, and `{called.CAMPAIGN} run
+--help-all` lists them. Arguments after `--` go to libFuzzer."""
 EXIT_CODES = """\
 Exit codes:
     0    every violation is fixed or acknowledged
@@ -57,7 +60,7 @@ def add_store(parser):
 
 def add_program(parser, of="raftproof"):
     parser.add_argument("--program", type=pathlib.Path, metavar="FILE",
-                        help=f"use this build of {of} instead of the default")
+                        help=f"a state machine's program, or another build of {of}")
 
 
 def add_build(parser):
@@ -72,12 +75,12 @@ def add_minimize_for(parser):
                         "subject (default: 30s)")
 
 
-def parser_of_campaigns(description, usual="1m"):
-    """`usual` is how long they take if nobody says."""
-    parser = argparse.ArgumentParser(
-        prog=called.CAMPAIGN, allow_abbrev=False, description=description,
-        epilog=EXIT_CODES,
-        formatter_class=argparse.RawDescriptionHelpFormatter)
+def parser_of_campaigns(description, common, usual="1m"):
+    """`common` adds to the options of --help. `usual` is the default time."""
+    parser = Parser(
+        called.CAMPAIGN, description,
+        common=f"--for --jobs --store --acknowledged --program --subject {common}",
+        details=DETAILS, epilog=EXIT_CODES, allow_abbrev=False)
     parser.add_argument("--for", dest="seconds", type=units.seconds,
                         metavar="TIME", help="how long to test, not counting "
                         f"the build, like 30s, 10m or 8h (default: {usual})")
@@ -85,8 +88,6 @@ def parser_of_campaigns(description, usual="1m"):
                         metavar="N", help="parallel processes (default: one "
                         "per core)")
     add_store(parser)
-    parser.add_argument("--resume", action="store_true",
-                        help="no effect: every campaign resumes from the store")
     parser.add_argument("--seed", type=seed, metavar="N",
                         help="the campaign's seed, which determines the seeds "
                         "of its runs (default: random)")

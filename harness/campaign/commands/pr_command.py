@@ -16,11 +16,15 @@ from harness.campaign.store import Refused
 from harness.campaign.wording import count
 
 SECONDS = 600
-DESCRIPTION = """\
-Tests the change since --base. The engines that cover the changed functions, as
-measured by the `coverage` mode, get most of the time. The other engines get a
-minimum share, and their fuzz targets are not built. The threaded node keeps at
-least a quarter of the time.
+DESCRIPTION = f"""\
+Tests the change since --base.
+
+    {called.CAMPAIGN} pr --base main --for 5m
+
+The engines that cover the changed functions, as measured by the `coverage`
+mode, get most of the time. The other engines get a minimum share, and their
+fuzz targets are not built. The threaded node keeps at least a quarter of the
+time.
 
 A violation that occurs with the change fails the campaign unless it is
 acknowledged or reproduces on the merge base. Those fail it if the change has
@@ -144,7 +148,8 @@ def judge(commit, tree, store, program, options, campaign, statuses, red):
 
 
 def main(words, _):
-    parser = parser_of_campaigns(DESCRIPTION, usual="10m")
+    parser = parser_of_campaigns(
+        DESCRIPTION, "--base --base-program --base-subject --build", usual="10m")
     parser.prog = f"{called.CAMPAIGN} pr"
     parser.add_argument("--base", default="origin/main", metavar="REF",
                         help="the branch that the change will be merged into "

@@ -1,6 +1,5 @@
 """The mode `prune`: the inputs in the store become as few as will do."""
 
-import argparse
 import sys
 import time
 
@@ -15,9 +14,13 @@ from harness.campaign.program import Program
 from harness.campaign.store import Refused, Store
 from harness.campaign.wording import count
 from harness.support import units
+from harness.support.command_line import Parser
 from harness.support.installation import HAS_CHECKOUT, needs_checkout
 
-DESCRIPTION = """Minimizes the fuzz corpus and deletes old campaign records.
+DESCRIPTION = f"""Minimizes the fuzz corpus and deletes old campaign records.
+
+    {called.CAMPAIGN} prune --days 30
+
 Each new input is replayed twice: failing and nondeterministic inputs move to
 quarantine/, and the others join the corpus. The corpus is then reduced to a set
 with the same coverage. A slice replays only a part of a slow corpus, so inputs
@@ -62,9 +65,7 @@ def prune(store, fuzzers, budget, say):
 
 
 def main(words, _):
-    parser = argparse.ArgumentParser(
-        prog=f"{called.CAMPAIGN} prune", description=DESCRIPTION,
-        epilog=EXIT_CODES)
+    parser = Parser(f"{called.CAMPAIGN} prune", DESCRIPTION, epilog=EXIT_CODES)
     add_store(parser)
     add_program(parser)
     parser.add_argument("--days", type=at_least_one, default=DAYS, metavar="N",

@@ -1,6 +1,5 @@
 """The mode `report`: what the store knows, for people and for other tools."""
 
-import argparse
 import json
 import os
 import pathlib
@@ -16,11 +15,15 @@ from harness.campaign.report.page import page
 from harness.campaign.report.pages import add_pages
 from harness.campaign.report.sarif import sarif
 from harness.campaign.store import Refused, usable_folder
+from harness.support.command_line import Parser
 
 FORMS = {"report.html": page, "report.md": markdown, "report.xml": junit,
          "report.sarif": sarif,
          "report.json": lambda view: json.dumps(view, indent=1) + "\n"}
 DESCRIPTION = f"""Writes {', '.join(FORMS)}.
+
+    {called.CAMPAIGN} report --out report
+
 The report covers every campaign of the CI run, or outside CI the last one, and
 every violation in the store. Each failing violation also gets its trace or fuzz input, and
 each trace an HTML page. If $GITHUB_STEP_SUMMARY is set, the Markdown is appended
@@ -40,9 +43,7 @@ def write_report(store, folder, program, say):
 
 
 def main(words, _):
-    parser = argparse.ArgumentParser(
-        prog=f"{called.CAMPAIGN} report", description=DESCRIPTION,
-        epilog=EXIT_CODES)
+    parser = Parser(f"{called.CAMPAIGN} report", DESCRIPTION, epilog=EXIT_CODES)
     add_store(parser)
     parser.add_argument("--out", type=pathlib.Path, metavar="DIR",
                         help="output folder (default: report/ in the store)")

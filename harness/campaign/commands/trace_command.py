@@ -1,6 +1,5 @@
 """The mode `trace`: one fall, and what can be done with it."""
 
-import argparse
 import itertools
 import pathlib
 import subprocess
@@ -17,9 +16,13 @@ from harness.campaign.engines.fuzzers import Fuzzer
 from harness.campaign.program import Program
 from harness.campaign.report import overview
 from harness.campaign.store import Refused, usable_folder
+from harness.support.command_line import Parser
 
-DESCRIPTION = """Prints the history of a violation, replays its shortest trace or
-fuzz input on the current build, and writes an HTML page of the trace."""
+DESCRIPTION = f"""Prints the history of a violation, replays its shortest trace or
+fuzz input on the current build, and writes an HTML page of the trace.
+
+    {called.CAMPAIGN} trace election_safety --minimize
+    {called.CAMPAIGN} trace election_safety --bisect v0.8.0"""
 EXIT_CODES = """Exit codes: 0 success, whether or not the violation reproduces; 2
 bad usage or input."""
 
@@ -121,13 +124,13 @@ def bisect_it(tool, record, path, options):
 
 
 def parse_options(words):
-    parser = argparse.ArgumentParser(
-        prog=f"{called.CAMPAIGN} trace", description=DESCRIPTION,
-        epilog=EXIT_CODES)
+    parser = Parser(f"{called.CAMPAIGN} trace", DESCRIPTION, epilog=EXIT_CODES,
+                    common="--store --program --subject --out --minimize "
+                           "--bisect --build --promote --as")
     parser.add_argument("name", help="the name of a violation, or a unique "
                         "prefix of it")
     add_store(parser)
-    add_program(parser, "raftproof, or of the fuzz target,")
+    add_program(parser, "raftproof or of the fuzz target")
     subject.add_subject(parser, "to replay its trace")
     add_minimize_for(parser)
     parser.add_argument("--out", type=pathlib.Path, metavar="DIR",

@@ -70,7 +70,8 @@ def is_requested(words: list[str]) -> bool:
 
 
 def parser_of_batch(description: str) -> argparse.ArgumentParser:
-    parser: argparse.ArgumentParser = parser_of_campaigns(description)
+    parser: argparse.ArgumentParser = parser_of_campaigns(
+        description, "--seed --shard --engines --until-violation --json --slurm")
     parser.set_defaults(seconds=DEFAULT_SECONDS)
     add_slurm(parser)
     return parser

@@ -309,7 +309,7 @@ def test_a_full_disk_ends_it_with_everything_kept():
 
 
 def test_limits_of_runs_are_kept():
-    code, said = campaign("few", "good", "--json", "--resume", runs=101)
+    code, said = campaign("few", "good", "--json", runs=101)
     run = json.loads(next(line for line in said.splitlines()
                           if line.startswith("{")))
     assert code == 0 and runs.total(run, "runs") == 101, said

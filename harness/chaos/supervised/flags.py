@@ -19,23 +19,22 @@ REPEAT_EVERY = 20
 
 
 def add(parser: argparse.ArgumentParser) -> None:
-    group = parser.add_argument_group("any server, deterministically")
-    group.add_argument(
+    parser.add_argument(
         "--server",
         metavar="FILE",
         help="a Python file that describes the server, or one of: " + ", ".join(shipped_names()),
     )
-    group.add_argument(
-        "--runs", type=count, metavar="N", help="stop after N trials; --for then has no default"
+    parser.add_argument(
+        "--runs", type=count, metavar="N", help="with --server: stop after N trials, not 1m"
     )
-    group.add_argument(
+    parser.add_argument(
         "--repeat-every",
         type=count,
         metavar="N",
-        help=f"check that every Nth trial repeats (default: {REPEAT_EVERY})",
+        help=f"with --server: check that every Nth trial repeats (default: {REPEAT_EVERY})",
     )
-    group.add_argument(
-        "--replay", type=pathlib.Path, metavar="FILE", help="run the trace of a failure"
+    parser.add_argument(
+        "--replay", type=pathlib.Path, metavar="FILE", help="with --server: run a failing trace"
     )
 
 

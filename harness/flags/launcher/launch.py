@@ -34,7 +34,7 @@ def installed_command(executable: str, name: str,
     if name == "campaign":
         return [*python, "harness.campaign", *arguments]
     server = pathlib.Path(executable).with_name("kv_server")
-    if not server.is_file() and not {"-h", "--help"} & set(arguments):
+    if not server.is_file() and not {"-h", "--help", "--help-all"} & set(arguments):
         raise LaunchError(f"cannot find {server}; run this command from a "
                           "complete installation or from a checkout")
     return [*python, "harness.chaos.chaos", str(server), executable, *arguments]
