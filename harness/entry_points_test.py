@@ -1,6 +1,6 @@
 """Every entry point on other people's code: a bug never passes, and a habit does.
 
-With $RAFTPROOF_ALL_CELLS it has all cells, and otherwise some of each row and column.
+With $RAFTPROOF_STATISTICS it has all cells, and otherwise some of each row and column.
 """
 
 import json
@@ -237,7 +237,7 @@ QUICK = {
 for code, quick in QUICK.items():
     every = [(fault, name[len("via_"):]) for fault in (*BUGS, *HABITS)
              for name in dir(code) if name.startswith("via_")]
-    for cell in (every if "RAFTPROOF_ALL_CELLS" in os.environ
+    for cell in (every if "RAFTPROOF_STATISTICS" in os.environ
                  else [word.split("/") for word in quick.split()]):
         if applies(code, *cell):
             add_cell(code, *cell)

@@ -1,9 +1,10 @@
 """Prints the compiler's options that a .bazelrc gives to one source file, as JSON.
 
-    compile_options.py BAZELRC CONFIG FILE
+    compile_options.py BAZELRC CONFIG FILE [COPT...]
 
 compiler.bzl precompiles headers with them. CONFIG may be empty. FILE is a path
-from the workspace's root, and its folder is its package.
+from the workspace's root, and its folder is its package. The rest are the `copts`
+of its target.
 """
 
 import json
@@ -38,7 +39,7 @@ def selects(patterns: str, file: str) -> bool:
                for text in (f"//{package}:{name.partition('.')[0]}", file))
 
 
-def options_of(bazelrc: str, config: str, file: str) -> dict[str, object]:
+def options_of(bazelrc: str, config: str, file: str, *copts: str) -> dict[str, object]:
     lines = bazelrc.splitlines()
     given = list(expand(lines, "build"))
     if config:
@@ -48,6 +49,7 @@ def options_of(bazelrc: str, config: str, file: str) -> dict[str, object]:
     options = ["-fPIC"] if "--force_pic" in last or not optimized else []
     for kind in ("--copt", "--cxxopt"):
         options += (value for name, value in given if name == kind)
+    options += copts
     for name, value in given:
         patterns, _, more = value.partition("@")
         if name == "--per_file_copt" and selects(patterns, file):

@@ -36,7 +36,7 @@ def cc_folder(
         tests = {},
         exclude = [],
         apart = [],
-        precompiled = None):
+        copts = []):
     """Declares rules for the C++ files that no earlier rule of the package lists.
 
     It must be the last rule of its BUILD file. Subfolders are included.
@@ -53,7 +53,7 @@ def cc_folder(
       tests: attributes of tests, by name. The default size is small.
       exclude: glob patterns of files that are not built here.
       apart: see compile_as_units.
-      precompiled: a header of the library; see cc_library.
+      copts: see compile_as_units.
     """
     rules = native.existing_rules().values()
     taken = _listed(rules, _KINDS + ("cc_binary",)) + exclude + ["**/*_test.cc"]
@@ -67,7 +67,6 @@ def cc_folder(
             exclude = taken + command_hdrs + private_hdrs,
             allow_empty = True,
         ),
-        precompiled = precompiled,
         deps = deps,
     )
     deps = deps + [":" + name]
@@ -93,4 +92,4 @@ def cc_folder(
         )
     if unused:
         fail("cc_folder: there is no test " + ", ".join(unused))
-    compile_as_units(apart = apart)
+    compile_as_units(apart = apart, copts = copts)

@@ -1,6 +1,7 @@
 """fuzz_target: one property, checked on bytes that libFuzzer chooses."""
 
 load("@rules_cc//cc:defs.bzl", "cc_test")
+load("//ci/bazel:optimization.bzl", "DEFAULT_O0")
 
 # The target_compatible_with of a target that always links libFuzzer.
 BRINGS_LIBFUZZER = select({
@@ -22,7 +23,7 @@ def fuzz_target(name, srcs, deps = [], size = "small", tags = [], checks = "", k
       srcs: define LLVMFuzzerTestOneInput, and no main.
       deps: what srcs include.
       size: of the test that replays.
-      tags: `fuzz` is added.
+      tags: `fuzz` and the kind are added.
       checks: the property, in one sentence for docs/fuzz-targets.md.
       kind: `component`, or for a target whose inputs are schedules of whole
         clusters, `core_cluster` or `node_cluster`. Those have their own build
@@ -35,34 +36,6 @@ def fuzz_target(name, srcs, deps = [], size = "small", tags = [], checks = "", k
         fail("%s: unknown kind %s" % (name, kind))
     corpus = "corpus/fuzz/" + name[:-len("_fuzz")]
     fuzzing = "//ci/bazel:fuzzing"
-    # For builds without Bazel: ci/oss-fuzz/sources.txt.
-    native.genquery(
-        name = name + "_sources",
-        testonly = True,
-        expression = "kind('source file', deps(//%s:%s))" % (
-            native.package_name(),
-            name,
-        ),
-        opts = [
-            "--noimplicit_deps",
-            "--notool_deps",
-        ],
-        scope = [":" + name],
-        tags = ["manual"],
-        visibility = ["//ci/oss-fuzz:__pkg__"],
-    )
-    native.genquery(
-        name = name + "_units",
-        testonly = True,
-        expression = "kind(_unit_source, deps(//%s:%s))" % (
-            native.package_name(),
-            name,
-        ),
-        opts = ["--output=build"],
-        scope = [":" + name],
-        tags = ["manual"],
-        visibility = ["//ci/oss-fuzz:__pkg__"],
-    )
     cc_test(
         name = name,
         size = size,
@@ -71,14 +44,16 @@ def fuzz_target(name, srcs, deps = [], size = "small", tags = [], checks = "", k
             fuzzing: ["-runs=0", corpus],
             "//conditions:default": [corpus],
         }),
+        copts = DEFAULT_O0,
         data = ["//corpus:" + name],
         linkopts = select({
             fuzzing: ["-fsanitize=fuzzer"],
             "//conditions:default": [],
         }),
-        tags = tags + ["fuzz"],
+        tags = tags + ["fuzz", kind],
         deps = deps + select({
             fuzzing: [],
+            "//ci/bazel:clang_oss_fuzz": [],
             "//conditions:default": ["//ci/bazel:replay_main"],
         }),
         **kwargs

@@ -8,6 +8,7 @@ is named after. Otherwise it is a link to a program of its own.
 """
 
 load("@rules_cc//cc:defs.bzl", "cc_binary", plain_cc_test = "cc_test")
+load("//ci/bazel:optimization.bzl", "TEST")
 
 _DISABLED = "//ci/bazel:no_units"
 _GTEST_MAIN = "@googletest//:gtest_main"
@@ -51,12 +52,13 @@ def cc_test(name, srcs = [], deps = [], unit = True, **kwargs):
     files = [source.rpartition("/")[2] for source in srcs]
     if (not unit or files != [name + ".cc"] or _GTEST_MAIN not in deps or
         [key for key in kwargs if key not in _RUN_ATTRIBUTES]):
-        plain_cc_test(name = name, srcs = srcs, deps = deps, **kwargs)
+        plain_cc_test(name = name, srcs = srcs, copts = TEST, deps = deps, **kwargs)
         return
     cc_binary(
         name = name + "_alone",
         testonly = True,
         srcs = srcs,
+        copts = TEST,
         tags = ["manual"],
         visibility = ["//visibility:private"],
         deps = deps,
@@ -107,6 +109,7 @@ def declare_test_unit(rules, normalize):
         name = _UNIT,
         testonly = True,
         srcs = [_UNIT + ".cc"],
+        copts = TEST,
         tags = ["manual"],
         visibility = ["//visibility:private"],
         deps = sorted(deps) + ["//ci/bazel:unit_test_main"],

@@ -8,20 +8,20 @@ load("//ci/bazel:tools.bzl", "CLANG", "GCC")
 
 _DEFAULT = "clang"
 
-# A precompiled header gets the options that .bazelrc gives to such a file. The
+# A precompiled header gets the options of such a file with such `copts`. The
 # files need not exist.
 _LIBRARY = "raft/core/a.cc"
 _HARNESS = "harness/world/a.cc"
-_TEST = "raft/core/a_test.cc"
-_COMMAND = "harness/run/a_command.cc"
-_FOR_TESTS = {"commands": [_COMMAND], "sources": [_LIBRARY, _TEST], "tests": [_TEST]}
+_O0 = _LIBRARY + " -O0"
+_O0_IN_OPT = _O0 + " -U_FORTIFY_SOURCE"
+_FOR_TESTS = {"commands": [_O0], "sources": [_LIBRARY, _O0], "tests": [_O0]}
 
 def _clang(config, precompiled, **attributes):
     return dict(attributes, config = config, precompiled = precompiled, programs = CLANG)
 
 # The attributes of each `compiler`.
 _TOOLCHAINS = {
-    "clang": _clang("", _FOR_TESTS, favors_build_time = True),
+    "clang": _clang("", _FOR_TESTS),
     "clang_asan": _clang("asan", _FOR_TESTS),
     "clang_fuzz": _clang("fuzz", {"sources": [_LIBRARY]}),
     "clang_fuzz_cluster": _clang(
@@ -29,16 +29,22 @@ _TOOLCHAINS = {
         {"sources": [_LIBRARY, _HARNESS]},
         checks_formats = False,
         ignorelist = Label("//ci/bazel:outside_the_library.txt"),
-        local_templates_at = "-O*",
     ),
-    "clang_fuzz_fast": _clang("fuzz-hunt", {"sources": [_LIBRARY, _HARNESS]}),
+    "clang_fuzz_fast": _clang("fuzz-fast", {"sources": [_LIBRARY, _HARNESS]}),
+    "clang_hunt": _clang(
+        "hunt",
+        {"commands": [_O0_IN_OPT], "sources": [_LIBRARY]},
+        checks_formats = False,
+    ),
     "clang_install": _clang("install", {"sources": [_LIBRARY]}),
     "clang_libcxx": _clang("libc++", {}, flags = ["-stdlib=libc++"]),
     "clang_opt": _clang(
         "opt",
-        {"commands": [_COMMAND], "sources": [_LIBRARY, _COMMAND]},
+        {"commands": [_O0_IN_OPT], "sources": [_LIBRARY, _O0_IN_OPT]},
         checks_formats = False,
     ),
+    # ci/oss-fuzz/build.sh adds options that no precompiled header would fit.
+    "clang_oss_fuzz": _clang("", {}),
     "clang_strict": _clang("strict", _FOR_TESTS, checks_layering = True),
     "clang_tsan": _clang("tsan", _FOR_TESTS),
     # Without precompiled headers, so a missing #include fails here.

@@ -9,14 +9,13 @@ See docs/contributing/build-time.md.
 """
 
 load("@rules_cc//cc/common:cc_info.bzl", "CcInfo")
-load("//ci/bazel:optimized.bzl", "IS_ROOT", plain_cc_library = "cc_library")
-load("//ci/bazel:precompiled.bzl", "precompiled_header")
+load("//ci/bazel:optimization.bzl", "COMMAND", plain_cc_library = "cc_library")
 load("//ci/bazel:test_units.bzl", "declare_test_unit")
 
 _DISABLED = "//ci/bazel:no_units"
 
 # Subcommands have a unit of their own. They have many more dependencies than
-# the rest of their package, and .bazelrc selects their flags by the file name.
+# the rest of their package, and other options.
 _LIBRARY_UNIT = "unit"
 _COMMAND_UNIT = "unit_command"
 
@@ -68,7 +67,6 @@ def cc_library(
         deps = [],
         visibility = None,
         own_unit = False,
-        precompiled = None,
         **kwargs):
     """A cc_library whose sources join the package's unit in a unity build.
 
@@ -80,25 +78,14 @@ def cc_library(
       visibility: as in cc_library.
       own_unit: True compiles the library as a unit of its own, so that its
         users do not link the rest of the package.
-      precompiled: one of `hdrs`, which is precompiled for the library's users.
       **kwargs: any other attribute, such as `testonly`, `alwayslink` or `copts`,
         keeps the library out of the unit.
     """
-    own_deps = []
-    if precompiled and IS_ROOT:  # Embedders have other toolchains.
-        precompiled_header(
-            name = name + "_precompiled",
-            hdrs = hdrs,
-            header = precompiled,
-            tags = ["manual"],
-            visibility = ["//visibility:private"],
-            deps = deps,
-        )
-        own_deps = [":%s_precompiled" % name]
     sources = [source for source in srcs if source.endswith(".cc")]
     if sources and not kwargs:
         is_command = any([source.endswith("_command.cc") for source in sources])
         shared_unit = _COMMAND_UNIT if is_command else _LIBRARY_UNIT
+        kwargs = {"copts": COMMAND} if is_command else {}
         _unit_member(
             name = name + "_unit_member",
             library = name,
@@ -128,7 +115,7 @@ def cc_library(
         name = name,
         srcs = srcs,
         hdrs = hdrs,
-        deps = deps + own_deps,
+        deps = deps,
         visibility = visibility,
         **kwargs
     )
@@ -173,7 +160,7 @@ def _inputs(members, rules):
             deps.update({_normalize(dep): True for dep in own_deps})
     return sorted(files), sorted(deps)
 
-def _declare_unit(name, members, rules, apart):
+def _declare_unit(name, members, rules, apart, copts):
     """Declares one unit's library and returns its .cc files."""
     files, deps = _inputs(members, rules)
     sources = [file for file in files if file.endswith(".cc")]
@@ -206,6 +193,7 @@ def _declare_unit(name, members, rules, apart):
     plain_cc_library(
         name = name,
         srcs = compiled,
+        copts = COMMAND if name.endswith(_COMMAND_UNIT) else copts,
         textual_hdrs = [file for file in files if file not in compiled],
         tags = ["manual"],
         visibility = ["//visibility:private"],
@@ -213,7 +201,7 @@ def _declare_unit(name, members, rules, apart):
     )
     return sources
 
-def compile_as_units(apart = []):
+def compile_as_units(apart = [], copts = []):
     """Declares the package's units. Must follow the last library and test.
 
     Args:
@@ -221,6 +209,7 @@ def compile_as_units(apart = []):
         compiled as a further unit. A file needs this if one of its local names
         clashes with another file's. It needs a list of its own if it has flags
         of its own, or if a mutant replaces it in a unity build.
+      copts: of the units, from optimization.bzl. Those of subcommands get COMMAND.
     """
     rules = native.existing_rules()
     declare_test_unit(rules, _normalize)
@@ -230,7 +219,7 @@ def compile_as_units(apart = []):
             units.setdefault(rule["unit"].rpartition(":")[2], []).append(rule)
     sources = []
     for name, members in units.items():
-        sources += _declare_unit(name, members, rules, apart)
+        sources += _declare_unit(name, members, rules, apart, copts)
     for group in apart:
         for source in group:
             if source not in sources:

@@ -29,6 +29,7 @@ import typing
 
 from ci.checks.subject_traces import NIGHTLY_ONLY
 from harness.support import children
+from harness.support.command_line import Parser
 from harness.support.paths import ROOT
 from harness.support.units import seconds
 
@@ -133,10 +134,10 @@ def stress(length):
 
 
 def fuzz_edges(_: float) -> tuple[int, int]:
-    """The other configurations instrument the same files as --fast."""
+    """--profiled instruments the same files as --fast."""
     check = ("ci/fuzz", "--check-coverage")
     return each(check, (*check, "--fast"),
-                (*check, "--all-configs", "log_fuzz", "schedule_fuzz"))
+                (*check, "--profiled", "log_fuzz", "schedule_fuzz"))
 
 
 def huge_limits(_):
@@ -225,7 +226,8 @@ TIERS = {"nightly": {
         "every RapidCheck property of the tests, with fresh seeds", 30, output="out/campaign"),
     "statistics": Part(lambda _: test("statistics", *STATISTICS),
                        "the tests' statistics over many seeds"),
-    "verdicts": Part(lambda _: test("all-cells", "//harness:entry_points_test"),
+    "verdicts": Part(lambda _: test("statistics", "//harness:entry_points_test",
+                                    options=("--test_timeout=3600",)),
                      "every entry point on faulty state machines and subjects"),
     "asan": Part(lambda _: test("asan", "//..."), "all tests under "
                  "AddressSanitizer and UndefinedBehaviorSanitizer", limit=LONG),
@@ -237,7 +239,7 @@ TIERS = {"nightly": {
 }, "weekly": {
     "fuzz-edges": Part(
         fuzz_edges, "edge coverage grows for every fuzz target with and without "
-        "sanitizers, and for one in every fuzz configuration", limit=LONG),
+        "sanitizers, and for two with --profiled", limit=LONG),
     "fuzz-memory": Part(once(MODULE, "ci.checks.fuzz_sanitizers"),
                         "schedule_fuzz finds memory errors injected into the library"),
     "other-bugs": Part(subject_bugs, "hashicorp/raft's stored traces, and other "
@@ -327,10 +329,8 @@ def parse():
     groups = "".join(
         help_row(name, sum(PARTS[part].limit for part in group), ", ".join(group))
         for name, group in GROUPS.items() if name not in TIERS)
-    parser = argparse.ArgumentParser(
-        prog="ci/nightly", description=__doc__,
-        epilog=f"{parts}groups of parts:{groups}",
-        formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = Parser("ci/nightly", __doc__,
+                    epilog=f"{parts}groups of parts:{groups}")
     parser.add_argument("--only", type=part_names, default=list(PARTS),
                         metavar="PART,PART",
                         help="run only these parts or tiers (default: all)")

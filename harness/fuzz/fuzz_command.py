@@ -39,8 +39,6 @@ from harness.support.command_line import Parser
 from harness.support.paths import ROOT
 
 PROFILED = "-profiled"
-# The endings of the Bazel configurations. The first has the sanitizers.
-VARIANTS = ("", FAST, "-hunt", "-profiling", PROFILED)
 CHECK_SECONDS = 60  # Ends a coverage check that makes no progress.
 # What a profile is made of: so many runs of each target, or so many seconds.
 PROFILE_RUNS = 20000
@@ -79,11 +77,13 @@ def matching(names):
     return chosen
 
 
-def build(labels, variant, *flags):
-    """Returns the binaries of those that were built. `variant` is in VARIANTS."""
+def build(labels, variant, *flags, suffix=""):
+    """Returns the binaries of those that were built. `variant` is "" or FAST.
+    Further flags need a `suffix`, which gives them their own output directory."""
     by_engine, built = {name_of(label) + variant: label for label in labels}, {}
     for config, engines in by_config(by_engine).items():
-        built |= build_in([by_engine[name] for name in engines], (config, *flags))
+        own = [f"--platform_suffix=-{config.partition('=')[2]}{suffix}"] * bool(suffix)
+        built |= build_in([by_engine[name] for name in engines], (config, *own, *flags))
     return built
 
 
@@ -122,7 +122,9 @@ def profile_flag(targets):
     that builds for what was counted."""
     KEPT.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory() as folder:
-        for target, binary in build(targets, "-profiling").items():
+        for target, binary in build(
+                targets, FAST, "--copt=-fprofile-generate",
+                "--linkopt=-fprofile-generate", suffix="-profiling").items():
             print(f"profiling {target} ...", flush=True)
             code, said = run_fuzzer(
                 name_of(target), binary, PROFILE_SECONDS, "-seed=1",
@@ -139,8 +141,10 @@ def profile_flag(targets):
 
 
 def build_variant(targets, variant):
-    flags = [profile_flag(targets)] if variant == PROFILED else []
-    return build(targets, variant, *flags)
+    if variant != PROFILED:
+        return build(targets, variant)
+    return build(targets, FAST, profile_flag(targets), "--copt=-Wno-backend-plugin",
+                 suffix=PROFILED)
 
 
 def coverage_grows(name, binary):
@@ -149,21 +153,16 @@ def coverage_grows(name, binary):
         lambda *flags: run_fuzzer(name, binary, CHECK_SECONDS, *flags))
 
 
-def check_coverage(targets, variants):
-    """Checks each target in each configuration. Returns the failure count."""
-    passed = 0
-    for variant in variants:
-        built = build_variant(targets, variant)
-        for target in targets:
-            grows, evidence = (
-                coverage_grows(target.split(":")[1], built[target])
-                if target in built else (False, "build failed"))
-            passed += grows
-            print(f"{'' if grows else 'failed: '}{target} (fuzz{variant}): "
-                  f"{evidence}", flush=True)
-    failed = len(variants) * len(targets) - passed
-    print(f"{passed} passed, {failed} failed")
-    return failed
+def check_coverage(targets, variant):
+    """Returns the number of targets whose coverage does not grow."""
+    built, passed = build_variant(targets, variant), 0
+    for target in targets:
+        grows, evidence = (coverage_grows(name_of(target), built[target])
+                           if target in built else (False, "build failed"))
+        passed += grows
+        print(f"{'' if grows else 'failed: '}{target} (fuzz{variant}): {evidence}", flush=True)
+    print(f"{passed} passed, {len(targets) - passed} failed")
+    return len(targets) - passed
 
 
 def measure_speed(seconds, profiled):
@@ -251,12 +250,7 @@ def main():
     parser.add_argument("--check-coverage", action="store_true",
                         help="check that edge coverage grows from an empty\n"
                              "corpus, instead of fuzzing")
-    parser.add_argument("--all-configs", action="store_true",
-                        help="with --check-coverage: check every fuzz "
-                             "configuration")
     options = parser.parse_args()
-    if options.all_configs and not options.check_coverage:
-        parser.error("--all-configs needs --check-coverage")
     if options.jobs < 1:
         parser.error("--jobs must be at least 1")
     subprocess.run([ROOT / "ci/setup", "--fuzz"], check=True)
@@ -266,8 +260,7 @@ def main():
     targets = matching(options.target)
     variant = PROFILED if options.profiled else FAST if options.fast else ""
     if options.check_coverage:
-        sys.exit(check_coverage(
-            targets, VARIANTS if options.all_configs else [variant]) > 0)
+        sys.exit(check_coverage(targets, variant) > 0)
     sys.exit(fuzz_all(targets, variant, options))
 
 

@@ -16,11 +16,14 @@ cc_library(name = "middle", hdrs = ["middle.h"], deps = [":low"])
 cc_library(name = "proper", srcs = ["proper.cc"], deps = [":middle"])
 cc_library(name = "skips", srcs = ["skips.cc"], deps = [":middle"])
 cc_library(name = "warns", srcs = ["warns.cc"], tags = ["no-unit"])
-cc_library(name = "common", hdrs = ["common.h"], precompiled = "common.h", deps = [":low"])
-cc_test(name = "user_test", srcs = ["user_test.cc"], deps = [":common"])
 cc_test(name = "good_test", srcs = ["good_test.cc"], deps = ["@googletest//:gtest_main"])
 cc_test(name = "bad_test", srcs = ["bad_test.cc"], deps = ["@googletest//:gtest_main"])
 compile_as_units()
+"""
+
+LOADS = """\
+load("@rules_cc//cc:defs.bzl", "cc_binary")
+load("//ci/bazel:optimization.bzl", "COMMAND", "DEFAULT_O0", "FUZZ_INLINED", "OPT_O0", "OPT_O1", "TEST")
 """
 
 TEST = """\
@@ -38,8 +41,6 @@ FILES = {
     "proper.cc": '#include <xxhash.h>\n#include "sample/middle.h"\n',
     "skips.cc": '#include "sample/low.h"\n',
     "warns.cc": "void Warns() { int unused; }\n",
-    "common.h": '#pragma once\n#include "sample/low.h"\n',
-    "user_test.cc": '#include "sample/common.h"\nint main() { return kCode; }\n',
     "good_test.cc": TEST.format(name="Good", value=1),
     "bad_test.cc": TEST.format(name="Bad", value=2),
 }
@@ -77,17 +78,18 @@ class BuildRulesTest(scratch.ScratchTest):
         self.assertIn("does not depend on a module exporting 'sample/low.h'", output)
 
     def test_every_toolchain_has_precompiled_headers_that_fit(self):
-        programs = {"raft/sample": ("a", "a_test"), "harness/world/sample": ("a", "a_command")}
-        for package, names in programs.items():
-            write(self.checkout / package, {f"{name}.cc": "int main() {}\n" for name in names} | {
-                "BUILD.bazel": 'load("@rules_cc//cc:defs.bzl", "cc_binary")\n' + "".join(
-                    f'cc_binary(name = "{name}", srcs = ["{name}.cc"])\n' for name in names)})
-        both = ("//raft/sample:a", "//harness/world/sample:a")
+        programs = {"raft/sample": {"a": "FUZZ_INLINED", "a_test": "TEST"},
+                    "harness/world/sample": {"a": "OPT_O1", "b": "DEFAULT_O0 + OPT_O0", "a_command": "COMMAND"}}
+        for package, copts in programs.items():
+            write(self.checkout / package, {f"{name}.cc": "int main() {}\n" for name in copts} | {
+                "BUILD.bazel": LOADS + "".join(
+                    f'cc_binary(name = "{name}", srcs = ["{name}.cc"], copts = {copts[name]})\n' for name in copts)})
+        both = ("//raft/sample:a", "//harness/world/sample:a", "//harness/world/sample:b")
         commands = (*both, "//harness/world/sample:a_command")
         tests = (*commands, "//raft/sample:a_test")
         for config, labels in {
                 "werror": tests, "asan": tests, "strict": tests, "tsan": tests, "opt": commands,
-                "hunt": both, "install": both, "fuzz": both, "fuzz-cluster": both,
+                "hunt": commands, "install": both, "fuzz": both, "fuzz-cluster": both,
                 "fuzz-fast": both, "fuzz-cluster-fast": both}.items():
             with self.subTest(config):
                 self.bazel("build", f"--config={config}", "--copt=-DRAFTPROOF_REQUIRE_PCH",
@@ -106,21 +108,6 @@ class BuildRulesTest(scratch.ScratchTest):
     def test_warnings_are_errors_only_on_request(self):
         self.assertIn("unused variable", self.bazel("build", "//sample:warns"))
         self.bazel("build", "--config=werror", "//sample:warns", succeeds=False)
-
-    def test_a_precompiled_header_is_used_and_follows_its_includes(self):
-        self.bazel("test", "--copt=-DRAFTPROOF_REQUIRE_PCH", "//sample:user_test")
-        read = (self.checkout / "bazel-bin/sample/_objs/user_test/user_test.pic.d").read_text()
-        self.assertLess(read.index("sample/low.h"), read.index("sample/user_test.cc"))
-        write(self.checkout, {"sample/low.h": FILES["low.h"].replace("0", "1")})
-        self.assertIn("1 test FAILED", self.bazel("test", "//sample:user_test", succeeds=False))
-
-    def test_a_precompiled_header_hides_no_missing_include_and_no_warning(self):
-        write(self.checkout, {"sample/user_test.cc": "int main() { return kCode; }\n"})
-        self.assertIn("undeclared identifier",
-                      self.bazel("build", "//sample:user_test", succeeds=False))
-        write(self.checkout / "sample", FILES | {"common.h": "inline void F(int unused) {}\n"})
-        self.assertIn("[-Werror,-Wunused-parameter]",
-                      self.bazel("build", "--config=werror", "//sample:user_test", succeeds=False))
 
     def test_each_test_of_a_shared_program_runs_its_own_cases(self):
         output = self.bazel("test", "--test_output=all", "//sample:good_test")

@@ -66,8 +66,7 @@ class RootModuleTest(scratch.ScratchTest):
         return call(self.checkout, self.conda / "bin/bazel", *words)
 
     def test_every_target_is_analyzed(self):
-        # The queries of ci/oss-fuzz would download Bazel's coverage tools.
-        self.bazel("build", "--nobuild", "--", "//...", "-//ci/oss-fuzz/...")
+        self.bazel("build", "--nobuild", "//...")
 
     def test_each_configuration_has_its_compiler(self):
         self.bazel("test", "//raft/quorum/...")
