@@ -18,6 +18,7 @@ import re
 import sys
 from collections.abc import Iterator
 
+from ci.checks.layers_test import HOUSES, INCLUDE
 from harness.campaign.keys import messages
 from harness.support.paths import ROOT
 
@@ -42,6 +43,9 @@ TOKEN = re.compile(
     |(?P<literal>(?:"(?:\\.|[^"\\\n])*"\s*)+)|(?P<call>\w*)\s*\(|(?P<end>\))""",
     re.DOTALL | re.MULTILINE | re.VERBOSE,
 )
+# No fuzz target links these, although it includes a header of their package.
+UNLINKED = re.compile(r"_(bench|command|main|test)\.\w+$|/(print_|tests/|trial_|view/sample|quorum/describe"
+                      r"|http/peer/|http/web/(client|connection|routes|server))")
 PANICS = {"RAFT_CHECK", "PanicWith"}
 NOT_QUOTED = re.compile(r"LOG|^Log|^(Info|Debug|Warn|Warning)$|static_assert")
 
@@ -88,12 +92,19 @@ def messages_in(path: str, source: str) -> Iterator[str]:
 
 
 def source_files(root: pathlib.Path) -> list[str]:
-    """The sources of the fuzz targets, and the headers in their folders. A file
-    that no fuzz target links any more keeps its keys."""
-    listed = (root / "ci/oss-fuzz/sources.txt").read_text()
-    paths = set(re.findall(r"\S+\.cc\b", listed))
-    for folder in {pathlib.Path(path).parent for path in paths}:
-        paths |= {f"{folder}/{h.name}" for h in root.glob(f"{folder}/*.h")}
+    """The fuzz targets, and the library sources of each package that they include,
+    transitively. A file that they do not reach any more keeps its keys."""
+    files = [path for house in HOUSES for path in (root / house).rglob("*") if path.suffix in (".cc", ".h")]
+    package_of = {path: next((folder for folder in path.parents if (folder / "BUILD.bazel").exists()), root)
+                  for path in files}
+    queue = [path for path in files if path.name.endswith("_fuzz.cc")]
+    reached = set()
+    for path in queue:
+        for header in INCLUDE.findall(path.read_text()):
+            if (package := package_of.get(root / header)) not in reached:
+                reached.add(package)
+                queue += (one for one in files if package_of[one] == package and not UNLINKED.search(str(one)))
+    paths = {path.relative_to(root).as_posix() for path in queue}
     if (root / TABLE).exists():
         paths.update(re.findall(r"^// (\S+\.(?:cc|h))$", (root / TABLE).read_text(), re.MULTILINE))
     return sorted(p for p in paths if (root / p).exists() and "/test_" not in p)

@@ -21,9 +21,7 @@ PRINTED = {"docs/invariants.md": "//invariants:print_manual",
            "docs/faults.md": "//harness/action:print_faults",
            NODE_GOLDEN: "//harness/node_sim:print_golden"}
 # Each list that follows from the sources alone, and the command that rewrites it.
-# The message table covers the files of the first.
-LISTS = {"ci/oss-fuzz/sources.txt": ("bazel", "run", "//ci/oss-fuzz:rewrite"),
-         message_table.TABLE: (sys.executable, "-m", message_table.__name__),
+LISTS = {message_table.TABLE: (sys.executable, "-m", message_table.__name__),
          fuzz_page.PAGE: (sys.executable, "-m", fuzz_page.__name__)}
 
 
