@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/flags/help.h"
 #include "harness/flags/memory_limit.h"
 #include "harness/flags/units.h"
 #include "harness/lin/check_history.h"
@@ -133,7 +134,8 @@ class Command {
 
   static Said Wrong(const std::string& name, const raft::Error& error) {
     Said said;
-    said.error = fmt::format("raftproof lin: {}\n", Printable(error.Text()));
+    said.error =
+        fmt::format("raftproof lin: {}\n", Printable(error.Text(), kWholeText));
     said.json = {{"file", name}, {"error", std::string(error.Text())}};
     said.junit = JunitError(name, error.Text());
     said.exit_code = 2;
@@ -145,7 +147,7 @@ class Command {
     // A line that is overwritten is for one history at a time.
     const bool overwrites =
         histories_.size() == 1 && isatty(STDERR_FILENO) != 0;
-    ProgressMeter meter(Printable(HistoryName(files)),
+    ProgressMeter meter(Printable(HistoryName(files), kWholeText),
                         overwrites  ? Style::kTerminal
                         : deadline_ ? Style::kLines
                                     : Style::kSilent,
@@ -222,8 +224,11 @@ void AddBudgetOptions(CLI::App& lin, Options& options) {
 
 void AddLinCommand(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<Options>();
-  CLI::App* lin = app.add_subcommand(
-      "lin", "check histories of any system for linearizability");
+  CLI::App* lin =
+      app.add_subcommand("lin",
+                         "check histories of any system for linearizability\n"
+                         "history.edn --html timeline.html\n"
+                         "--join client1.jsonl client2.jsonl --strict");
   lin->add_option("files", options->files,
                   "history files, - for standard input, or the directory of a "
                   "Jepsen run or of a report of etcd's robustness tests")
@@ -243,6 +248,9 @@ void AddLinCommand(CLI::App& app, int& exit_code) {
       "--order", options->order,
       "with --json: include the linearizations (of a prefix, if undecided)");
   AddBudgetOptions(*lin, *options);
+  SetCommonOptions(
+      *lin, {"--model", "--initial", "--strict", "--fields", "--types",
+             "--functions", "--join", "--html", "--json", "--junit", "--for"});
   lin->footer(
       "Input formats: docs/history-formats.md.\n"
       "Exit codes: 0 linearizable, 1 not linearizable, 2 bad usage or input, 3 "

@@ -97,7 +97,7 @@ std::vector<std::string> UnexplainedValues(const Loaded& loaded,
   for (const auto& [time, value] : by_time) {
     std::string word = WordOf(loaded, value);
     if (words.size() == kValuesMax) break;
-    if (word.size() <= kWordBytesMax && Printable(word) == word) {
+    if (word.size() <= kWordBytesMax && Printable(word, kWholeText) == word) {
       words.push_back(std::move(word));
     }
   }

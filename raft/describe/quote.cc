@@ -11,33 +11,6 @@
 namespace raft {
 namespace {
 
-// A rune and the bytes that it takes. No bytes: what is there is not UTF-8.
-struct Decoded {
-  char32_t rune = 0;
-  size_t size = 0;
-};
-
-// Decodes the rune at the front of `bytes`. REQUIRES: not empty.
-Decoded DecodeRune(std::string_view bytes) {
-  const auto byte = [&](size_t i) { return static_cast<uint8_t>(bytes[i]); };
-  const uint8_t first = byte(0);
-  if (first < 0x80) return {first, 1};
-  // 0xc0 and 0xc1 could only begin what fits in one byte, and what begins
-  // above 0xf4 lies beyond Unicode.
-  if (first < 0xc2 || first > 0xf4) return {};
-  const size_t size = first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
-  if (bytes.size() < size) return {};
-  char32_t rune = first & (0x7f >> size);
-  for (size_t i = 1; i < size; ++i) {
-    if ((byte(i) & 0xc0) != 0x80) return {};
-    rune = rune << 6 | (byte(i) & 0x3f);
-  }
-  const bool overlong = rune < (size == 3 ? 0x800 : size == 4 ? 0x10000 : 0x80);
-  const bool surrogate = rune >= 0xd800 && rune < 0xe000;
-  if (overlong || surrogate || rune > 0x10ffff) return {};
-  return {rune, size};
-}
-
 // The letter after the backslash in the short escapes, or 0.
 char ShortEscape(char32_t rune) {
   switch (rune) {
@@ -81,6 +54,26 @@ void AppendRune(char32_t rune, std::string_view bytes, std::string& out) {
 }
 
 }  // namespace
+
+DecodedRune DecodeRune(std::string_view bytes) {
+  const auto byte = [&](size_t i) { return static_cast<uint8_t>(bytes[i]); };
+  const uint8_t first = byte(0);
+  if (first < 0x80) return {first, 1};
+  // 0xc0 and 0xc1 could only begin what fits in one byte, and what begins
+  // above 0xf4 lies beyond Unicode.
+  if (first < 0xc2 || first > 0xf4) return {};
+  const size_t size = first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
+  if (bytes.size() < size) return {};
+  char32_t rune = first & (0x7f >> size);
+  for (size_t i = 1; i < size; ++i) {
+    if ((byte(i) & 0xc0) != 0x80) return {};
+    rune = rune << 6 | (byte(i) & 0x3f);
+  }
+  const bool overlong = rune < (size == 3 ? 0x800 : size == 4 ? 0x10000 : 0x80);
+  const bool surrogate = rune >= 0xd800 && rune < 0xe000;
+  if (overlong || surrogate || rune > 0x10ffff) return {};
+  return {rune, size};
+}
 
 std::string Quote(std::string_view bytes) {
   std::string out = "\"";

@@ -60,7 +60,7 @@ void CallLog::Note(std::string note) {
 
 void CallLog::CountError(std::string_view message) {
   constexpr size_t kMessagesMax = 100;
-  const std::string excerpt = Excerpt(message, 40);
+  const std::string excerpt = Printable(message, 40);
   const bool is_new = excerpt != message || !errors.contains(excerpt);
   if (is_new && MayReportAbsence(message)) absence_errors.emplace(message);
   if (errors.size() < kMessagesMax || errors.contains(excerpt)) {
@@ -115,8 +115,9 @@ std::string UnknownFunctionText(std::string_view name) {
 
 std::unexpected<raft::Error> BadLine(std::string_view path, size_t line,
                                      std::string_view reason) {
-  return raft::Fail(raft::ErrorCode::kBadBytes,
-                    fmt::format("{}:{}: {}", path, line, Excerpt(reason, 600)));
+  return raft::Fail(
+      raft::ErrorCode::kBadBytes,
+      fmt::format("{}:{}: {}", path, line, Printable(reason, 600)));
 }
 
 }  // namespace harness

@@ -95,8 +95,7 @@ lin::Value RatioOf(lin::Values& values, std::string_view notation) {
   return values.Literal(fmt::format("{}/{}", above / common, below / common));
 }
 
-lin::Value ListOf(lin::Values& values,
-                  const std::vector<lin::Value>& elements) {
+lin::Value ListOf(lin::Values& values, std::span<const lin::Value> elements) {
   if (elements.empty()) return values.EmptyList();
   lin::Value list = lin::kNil;
   for (const lin::Value element : elements) list = values.Append(list, element);
@@ -104,7 +103,7 @@ lin::Value ListOf(lin::Values& values,
 }
 
 std::optional<lin::Value> MapOf(lin::Values& values,
-                                const std::vector<lin::Value>& elements) {
+                                std::span<const lin::Value> elements) {
   std::vector<std::pair<lin::Value, lin::Value>> pairs;
   for (size_t i = 0; i + 1 < elements.size(); i += 2) {
     pairs.emplace_back(elements[i], elements[i + 1]);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -25,11 +26,11 @@ lin::Value FloatOf(lin::Values& values, double number);
 lin::Value RatioOf(lin::Values& values, std::string_view notation);
 
 // [1 2 3]; the empty one is not nil.
-lin::Value ListOf(lin::Values& values, const std::vector<lin::Value>& elements);
+lin::Value ListOf(lin::Values& values, std::span<const lin::Value> elements);
 
 // Of names and values by turns, in any order; nothing if a name comes twice.
 std::optional<lin::Value> MapOf(lin::Values& values,
-                                const std::vector<lin::Value>& elements);
+                                std::span<const lin::Value> elements);
 
 // Nothing if an element comes twice.
 std::optional<lin::Value> SetOf(lin::Values& values,

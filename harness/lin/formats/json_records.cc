@@ -1,132 +1,123 @@
 #include "harness/lin/formats/json_records.h"
 
 #include <fmt/format.h>
+#include <rapidjson/error/en.h>
+#include <rapidjson/reader.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
+#include <charconv>
+#include <cmath>
+#include <cstdlib>
+#include <span>
 #include <utility>
-#include <vector>
 
 #include "harness/lin/formats/collections.h"
-#include "harness/lin/formats/json_scanner.h"
 
 namespace harness {
 namespace {
 
-using Json = nlohmann::json;
+// Strings are not checked for UTF-8, because a value may be any bytes. Numbers
+// arrive as they are written, because integers may have more than 64 bits.
+constexpr unsigned kJsonFlags =
+    rapidjson::kParseInsituFlag | rapidjson::kParseNumbersAsStringsFlag;
 
-// Makes values of what the library finds, which does not recurse.
-class Builder : public nlohmann::json_sax<Json> {
+// Turns RapidJSON's events into values. The outermost value ends up as the only
+// one in `elements`.
+class Builder
+    : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, Builder> {
  public:
-  // With `fields`, the outermost object becomes them.
-  Builder(lin::Values& values, std::vector<Field>* fields,
-          int depth_max = kDepthMax)
-      : values_(values), fields_(fields), depth_max_(depth_max) {}
+  // With `fields`, the members of the outermost object go there instead.
+  Builder(lin::Values& values, std::vector<lin::Value>& elements,
+          std::vector<Field>* fields, int depth_max)
+      : values_(values),
+        elements_(elements),
+        fields_(fields),
+        depth_max_(depth_max) {
+    elements_.clear();
+  }
 
-  lin::Value value() const { return value_; }
-  const std::string& wrong() const { return wrong_; }
-  size_t place() const { return place_; }  // Of what is wrong.
+  // Empty unless the builder has stopped the parser.
+  const std::string& error() const { return error_; }
 
-  bool null() override { return Add(lin::kNil); }
-  bool boolean(bool is) override {
-    return Add(values_.Literal(is ? "true" : "false"));
+  bool Null() { return Add(lin::kNil); }
+  bool Bool(bool is) { return Add(values_.Literal(is ? "true" : "false")); }
+  bool RawNumber(const char* begin, size_t size, bool) {
+    lin::Value integer = 0;
+    const auto [end, error] = std::from_chars(begin, begin + size, integer);
+    if (end != begin + size) {
+      const double number = std::strtod(begin, nullptr);
+      if (std::isinf(number)) return Stop("a number is too large");
+      return Add(FloatOf(values_, number));
+    }
+    const bool fits = error == std::errc() && lin::Values::IsInteger(integer);
+    return Add(fits ? integer : IntegerOf(values_, {begin, size}));
   }
-  bool number_integer(number_integer_t number) override {
-    return Add(IntegerOf(values_, fmt::to_string(number)));
+  bool String(const char* begin, size_t size, bool) {
+    if (!InRecord()) return Add(values_.Name({begin, size}));
+    fields_->back().datum = {Datum::Kind::kText, lin::kNil, {begin, size}};
+    return true;
   }
-  bool number_unsigned(number_unsigned_t number) override {
-    return Add(IntegerOf(values_, fmt::to_string(number)));
+  bool Key(const char* begin, size_t size, bool) {
+    if (!InRecord()) return Add(values_.Name({begin, size}));
+    fields_->emplace_back().name = {begin, size};
+    return true;
   }
-  bool number_float(number_float_t number, const string_t& text) override {
-    // Also integers that are too long for the library.
-    return Add(text.find_first_of(".eE") == std::string::npos
-                   ? IntegerOf(values_, text)
-                   : FloatOf(values_, number));
+  bool StartObject() { return Open(); }
+  bool EndObject(size_t members) {
+    if (InRecord()) return true;
+    const auto map = MapOf(values_, std::span(elements_).last(2 * members));
+    return map ? Close(2 * members, *map) : Stop("duplicate key in an object");
   }
-  bool string(string_t& text) override { return Add(values_.Name(text)); }
-  bool binary(binary_t&) override {
-    return Stop("binary values are not supported");
-  }
-  bool start_object(std::size_t) override { return Open(true); }
-  bool key(string_t& name) override { return Push(values_.Name(name)); }
-  bool end_object() override {
-    const std::vector<lin::Value> elements = Close();
-    if (open_.empty() && fields_ != nullptr) return PutFields(elements);
-    const auto map = MapOf(values_, elements);
-    return map ? Add(*map) : Stop("duplicate key in an object");
-  }
-  bool start_array(std::size_t) override { return Open(false); }
-  bool end_array() override { return Add(ListOf(values_, Close())); }
-  bool parse_error(std::size_t place, const std::string&,
-                   const nlohmann::detail::exception& error) override {
-    std::string_view what = error.what();
-    const size_t colon = what.find(": ");
-    if (colon != std::string_view::npos) what.remove_prefix(colon + 2);
-    place_ = place;
-    return Stop(std::string(what));
+  bool StartArray() { return Open(); }
+  bool EndArray(size_t count) {
+    return Close(count, ListOf(values_, std::span(elements_).last(count)));
   }
 
  private:
+  bool InRecord() const { return depth_ == 1 && fields_ != nullptr; }
   bool Stop(std::string why) {
-    if (wrong_.empty()) wrong_ = std::move(why);
+    error_ = std::move(why);
     return false;
   }
-  bool Open(bool) {
-    if (std::ssize(open_) == depth_max_) return Stop(TooDeepText(depth_max_));
-    open_.emplace_back();
-    return true;
+  bool Open() {
+    return ++depth_ <= depth_max_ || Stop(TooDeepText(depth_max_));
   }
-  std::vector<lin::Value> Close() {
-    std::vector<lin::Value> elements = std::move(open_.back());
-    open_.pop_back();
-    return elements;
-  }
-  bool Push(lin::Value value) {
-    open_.back().push_back(value);
-    return true;
+  // Replaces the last `count` elements by their collection.
+  bool Close(size_t count, lin::Value collection) {
+    --depth_;
+    elements_.resize(elements_.size() - count);
+    return Add(collection);
   }
   bool Add(lin::Value value) {
-    if (!open_.empty()) return Push(value);
-    value_ = value;
-    return true;
-  }
-  bool PutFields(const std::vector<lin::Value>& elements) {
-    for (size_t i = 0; i + 1 < elements.size(); i += 2) {
-      fields_->push_back(
-          {values_.NameOf(elements[i]), Datum::From(values_, elements[i + 1])});
+    if (InRecord()) {
+      fields_->back().datum.value = value;
+    } else {
+      elements_.push_back(value);
     }
     return true;
   }
 
   lin::Values& values_;
+  std::vector<lin::Value>& elements_;  // Of all open collections.
   std::vector<Field>* const fields_;
   const int depth_max_;
-  std::vector<std::vector<lin::Value>> open_;
-  lin::Value value_ = lin::kNil;
-  std::string wrong_;
-  size_t place_ = 0;
+  int depth_ = 0;
+  std::string error_;
 };
 
-// Where the object that begins at `at` ends; null if it does not.
-const char* EndOfObject(const char* at, const char* end) {
-  size_t depth = 0;
-  bool in_text = false;
-  for (; at != end; ++at) {
-    if (in_text) {
-      if (*at == '\\' && at + 1 != end) {
-        ++at;
-      } else if (*at == '"') {
-        in_text = false;
-      }
-    } else if (*at == '"') {
-      in_text = true;
-    } else if (*at == '{' || *at == '[') {
-      ++depth;
-    } else if ((*at == '}' || *at == ']') && --depth == 0) {
-      return at + 1;
-    }
+// `rest` is the text from the error on.
+std::string JsonErrorText(rapidjson::ParseErrorCode code,
+                          std::string_view rest) {
+  if (rest.empty()) return "unexpected end of input inside a JSON value";
+  // RapidJSON reports these as a wrong escape or encoding.
+  if (static_cast<unsigned char>(rest[0]) < ' ') {
+    return "invalid JSON: a newline or control character inside a value";
   }
-  return nullptr;
+  constexpr size_t kShownBytes = 20;
+  rest = rest.substr(0, kShownBytes);
+  return fmt::format("invalid JSON at '{}': {}",
+                     rest.substr(0, rest.find_first_of("\r\n")),
+                     rapidjson::GetParseError_En(code));
 }
 
 }  // namespace
@@ -135,6 +126,7 @@ JsonRecords::JsonRecords(std::string_view text, lin::Values& values,
                          const RecordOptions& options)
     : at_(text.data()),
       end_(text.data() + text.size()),
+      copy_(text),
       values_(values),
       lines_(text.data(), options.first_line),
       options_(options) {}
@@ -149,6 +141,7 @@ raft::Result<bool> JsonRecords::Next(Record& record) {
 void JsonRecords::Resume(std::string_view text) {
   at_ = text.data();
   end_ = text.data() + text.size();
+  copy_ = text;
   lines_ = LineCounter(at_, restart_line());
   std::tie(in_array_, after_array_, first_) = before_;
 }
@@ -205,48 +198,42 @@ raft::Result<bool> JsonRecords::Find(Record& record) {
   }
   first_ = false;
   if (*at_ != '{' && !AtEventVector()) return Bad("expected a JSON object");
-  JsonScanner scanner(at_, end_, values_, options_.depth_max);
-  if (scanner.Object(record.fields)) {
-    at_ = scanner.place();
-  } else if (auto read = ReadByLibrary(record); !read) {
-    return std::unexpected(read.error());
-  }
+  if (auto read = Parse(record); !read) return std::unexpected(read.error());
   const std::string_view twice = NameThatComesTwice(record.fields);
   if (twice.empty()) return true;
   return Bad(fmt::format("duplicate field '{}'", twice));
 }
 
-raft::Result<void> JsonRecords::ReadByLibrary(Record& record) {
-  record.fields.clear();
-  const char* const found = EndOfObject(at_, end_);
-  const char* const end = found != nullptr ? found : end_;
+raft::Result<void> JsonRecords::Parse(Record& record) {
   const bool is_vector = *at_ == '[';
-  Builder builder(values_, &record.fields, options_.depth_max);
-  // The library is slow, so of a record without an end it gets only the start.
-  constexpr ptrdiff_t kUnterminatedBytesMax = 1 << 16;
-  const bool is_cut = found == nullptr && end - at_ > kUnterminatedBytesMax;
-  const bool read = Json::sax_parse(
-      at_, is_cut ? at_ + kUnterminatedBytesMax : end, &builder);
-  if (is_cut && builder.place() >= kUnterminatedBytesMax) {
-    at_ = end;
-    return Bad("unterminated object");
+  Builder builder(values_, elements_, is_vector ? nullptr : &record.fields,
+                  options_.depth_max);
+  rapidjson::InsituStringStream input(copy_.data() + copy_.size() -
+                                      (end_ - at_));
+  const rapidjson::ParseResult parsed =
+      rapidjson::Reader().Parse < kJsonFlags |
+      rapidjson::kParseStopWhenDoneFlag > (input, builder);
+  if (!parsed.IsError()) {
+    at_ += input.Tell();
+    if (!is_vector) return {};
+    return NameVectorFields(values_, elements_[0], record.fields);
   }
-  if (!read) {
-    at_ += std::min(builder.place(), static_cast<size_t>(end - at_));
-    lines_.AtWrong(at_);
-    return Bad(builder.wrong());
-  }
-  at_ = end;
-  if (!is_vector) return {};
-  return NameVectorFields(values_, builder.value(), record.fields);
+  const std::string_view rest(at_ + parsed.Offset(), end_);
+  at_ = rest.empty() ? end_ : rest.data() + 1;
+  lines_.AtWrong(at_);
+  return Bad(builder.error().empty() ? JsonErrorText(parsed.Code(), rest)
+                                     : builder.error());
 }
 
 raft::Result<lin::Value> ParseJson(std::string_view text, lin::Values& values) {
-  Builder builder(values, nullptr);
-  if (!Json::sax_parse(text.begin(), text.end(), &builder)) {
-    return Bad(builder.wrong());
+  std::string copy(text);
+  std::vector<lin::Value> elements;
+  Builder builder(values, elements, nullptr, kDepthMax);
+  rapidjson::InsituStringStream input(copy.data());
+  if (rapidjson::Reader().Parse<kJsonFlags>(input, builder).IsError()) {
+    return Bad("expected one JSON value");
   }
-  return builder.value();
+  return elements[0];
 }
 
 }  // namespace harness

@@ -5,14 +5,13 @@
 
 #include <string>
 #include <tuple>
+#include <vector>
 
 #include "harness/lin/formats/line_counter.h"
 #include "harness/lin/formats/record.h"
 
 namespace harness {
 
-// What is common is read at once, everything else (escapes, numbers that are no
-// small integers, what is wrong) by the library.
 class JsonRecords : public Records {
  public:
   // Both must outlive it.
@@ -28,15 +27,19 @@ class JsonRecords : public Records {
   raft::Result<bool> Find(Record& record);
   bool SkipBlanks();
   bool AtEventVector() const;
-  raft::Result<void> ReadByLibrary(Record& record);
+  raft::Result<void> Parse(Record& record);
 
   const char* at_;
   const char* end_;
+  // RapidJSON resolves escapes in place, so it parses this copy of the text.
+  // The texts of a record point into it.
+  std::string copy_;
+  std::vector<lin::Value> elements_;  // Kept between records for its capacity.
   lin::Values& values_;
   LineCounter lines_;
   bool in_array_ = false;
   bool after_array_ = false;
-  bool first_ = true;  // Of the array.
+  bool first_ = true;                    // Of the array.
   std::tuple<bool, bool, bool> before_;  // These three at restart().
   const RecordOptions options_;
 };

@@ -5,6 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "harness/world/printable.h"
+
 namespace harness {
 
 // Appends in UTF-8 what four hexadecimal digits at `at` mean, or two groups of
@@ -16,15 +18,12 @@ bool AppendEscaped(std::string& text, const char*& at, const char* end);
 // bytes they took.
 size_t AppendUtf16(std::string& text, std::string_view bytes, bool big_endian);
 
-// Escapes control characters, bidirectional overrides and invalid UTF-8, so
-// that a terminal shows the text as it is. Keeps newlines if `keep_lines`.
-std::string Printable(std::string_view text, bool keep_lines = false);
+// Printable for a text of several lines. It keeps the newlines.
+std::string PrintableLines(std::string_view text);
 
-// Printable, and cut to about `bytes_max`.
-std::string Excerpt(std::string_view text, size_t bytes_max = 80);
-
-// How many bytes the character takes with which the text begins; 0 if that is
-// none of UTF-8, or one that XML cannot have. REQUIRES: there is a text.
-size_t LengthInXml(std::string_view text);
+// Printable, for a name or a value in a message.
+inline std::string Excerpt(std::string_view text) {
+  return Printable(text, 80);
+}
 
 }  // namespace harness

@@ -115,7 +115,8 @@ void AddOperations(const Verdict& verdict, json& all) {
          is_open ? "" : positions.Label(history, operation.returned_at),
          KindOf(*verdict.model, operation, history.values),
          static_cast<int>(operation.status),
-         Printable(lin::DeedInWords(*verdict.model, history, operation)),
+         Printable(lin::DeedInWords(*verdict.model, history, operation),
+                   kWholeText),
          marks[i].place, marks[i].part, marks[i].conflicts ? 1 : 0});
   }
   all["lanes"] = std::move(lanes);
@@ -145,7 +146,7 @@ std::string Safe(const json& all) {
 
 std::string HistoryPage(const Verdict& verdict) {
   const lin::Report& report = verdict.report;
-  json all = {{"title", Printable(verdict.name)},
+  json all = {{"title", Printable(verdict.name, kWholeText)},
               {"verdict", NameOf(report.verdict)},
               {"why", ""},
               {"hint", HintOf(verdict)},
@@ -155,8 +156,9 @@ std::string HistoryPage(const Verdict& verdict) {
     all["verdict"] = NameOf(lin::Verdict::kUndecided);
     all["why"] = verdict.nothing;
   } else if (const auto* part = report.First(lin::Verdict::kNot)) {
-    all["why"] = Printable(
-        lin::InOneLine(verdict.loaded.history, *verdict.model, *part));
+    all["why"] =
+        Printable(lin::InOneLine(verdict.loaded.history, *verdict.model, *part),
+                  kWholeText);
   } else if (report.verdict == lin::Verdict::kUndecided) {
     all["why"] = DecidedPrefix(verdict);
   }

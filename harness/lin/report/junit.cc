@@ -3,8 +3,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
-
 #include "harness/lin/formats/unicode.h"
 #include "invariants/linearizability/explain.h"
 
@@ -15,14 +13,8 @@ namespace {
 // characters, nor what is no UTF-8.
 std::string Escaped(std::string_view text) {
   std::string escaped;
-  for (size_t i = 0, length = 0; i < text.size(); i += length) {
-    length = LengthInXml(text.substr(i));
-    if (length != 1) {
-      escaped += length == 0 ? "?" : text.substr(i, length);
-      length = std::max<size_t>(length, 1);
-      continue;
-    }
-    switch (text[i]) {
+  for (const char c : PrintableLines(text)) {
+    switch (c) {
       case '&':
         escaped += "&amp;";
         break;
@@ -39,7 +31,7 @@ std::string Escaped(std::string_view text) {
         escaped += "&#10;";
         break;
       default:
-        escaped += text[i];
+        escaped += c;
     }
   }
   return escaped;

@@ -59,12 +59,10 @@ std::string PartsInText(const Verdict& verdict) {
 
 std::string ExplainPart(const Verdict& verdict, const lin::PartReport& part) {
   const Loaded& loaded = verdict.loaded;
-  return Printable(lin::Explain(loaded.history, *verdict.model, part,
-                                [&](lin::Time time) {
-                                  return loaded.positions.Text(loaded.history,
-                                                               time);
-                                }),
-                   /*keep_lines=*/true);
+  return PrintableLines(
+      lin::Explain(loaded.history, *verdict.model, part, [&](lin::Time time) {
+        return loaded.positions.Text(loaded.history, time);
+      }));
 }
 
 std::string DecidedPrefix(const Verdict& verdict) {
@@ -75,7 +73,7 @@ std::string DecidedPrefix(const Verdict& verdict) {
 
 std::string InText(const Verdict& verdict) {
   const Loaded& loaded = verdict.loaded;
-  std::string text = Printable(verdict.name) + ": ";
+  std::string text = Printable(verdict.name, kWholeText) + ": ";
   if (!verdict.nothing.empty()) {
     text += fmt::format("undecided: {}\n", verdict.nothing);
   } else {
@@ -98,7 +96,7 @@ std::string InText(const Verdict& verdict) {
     text += UnusedInText(loaded.unused_fields);
   }
   for (const std::string& note : loaded.notes) {
-    text += fmt::format("  Note: {}.\n", Printable(note));
+    text += fmt::format("  Note: {}.\n", Printable(note, kWholeText));
   }
   return text;
 }

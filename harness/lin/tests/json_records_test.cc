@@ -40,17 +40,15 @@ std::optional<lin::Value> FieldOf(const std::string& text,
   return record.fields[0].datum.In(values);
 }
 
-// What is common is read by a scanner of our own, and all else by the library:
-// a name with an escape is never common.
-RC_GTEST_PROP(JsonRecords, TheScannerReadsWhatTheLibraryReads, ()) {
+RC_GTEST_PROP(JsonRecords, AFieldHasTheValueOfItsText, ()) {
   const std::string value = AnyValue(3);
   lin::Values values;
-  const auto fast = FieldOf("{\"v\":" + value + "}", values);
-  const auto slow = FieldOf("{\"\\u0076\":" + value + "}", values);
-  RC_ASSERT(fast == slow);
+  const auto field = FieldOf("{\"v\":" + value + "}", values);
+  const auto escaped = FieldOf("{\"\\u0076\":" + value + "}", values);
+  RC_ASSERT(field == escaped);
   const auto whole = ParseJson(value, values);
-  RC_ASSERT(whole.has_value() == fast.has_value());
-  if (fast) RC_ASSERT(*whole == *fast);
+  RC_ASSERT(whole.has_value() == field.has_value());
+  if (field) RC_ASSERT(*whole == *field);
 }
 
 TEST(JsonRecords, ReadsArraysAndObjectsOneAfterTheOther) {

@@ -614,6 +614,34 @@ class LinReadingTest(unittest.TestCase):
         self.assertLess(len(output), 1000)
         self.assertTrue(output.replace("\n", "").isprintable(), output)
 
+    def test_direction_marks_are_escaped(self):
+        self.expect(self.lin(operations({"op": "get", "key": "a\u200fb", "value": 1})),
+                    1, r"a\xe2\x80\x8fb")
+
+    def test_json_values_are_compared_exactly(self):
+        for written, read, code in (
+                (b"1" * 30, b"1" * 30, 0), (b"1" * 30, b"1" * 29 + b"2", 1),
+                (b"0.1", b"1e-1", 0), (b"5", b"5.0", 1),
+                (b'"caf\xe9\\n"', b'"caf\xe9\\u000a"', 0), (b'"caf\xe9"', b'"caf\xe8"', 1),
+                (b'"\\ud83d\\ude00"', '"\U0001f600"'.encode(), 0),
+                (b'"a\\u0000b"', b'"a\\u0000c"', 1)):
+            with self.subTest(written=written, read=read):
+                self.expect(self.lin(b'{"op":"put","start":1,"end":2,"value":%s}\n'
+                                     b'{"op":"get","start":3,"end":4,"value":%s}\n'
+                                     % (written, read)), code, "")
+
+    def test_invalid_json_is_reported_with_its_line(self):
+        good = '{"op":"put","start":1,"end":2,"value":1}\n'
+        for rest, message in (("NaN}\n" + good, "invalid JSON at 'NaN}'"),
+                              ('"cut\n' + good, "invalid JSON: a newline"),
+                              ("1e309}", "invalid JSON at '1e309}'"),
+                              ("9e308}", "a number is too large"),
+                              ('{"a":1,"a":2}}', "duplicate key"),
+                              ("[1,", "unexpected end of input")):
+            with self.subTest(rest):
+                self.expect(self.lin(good + good.removesuffix("1}\n") + rest), 2,
+                            f"{self.file}:2: {message}")
+
     def test_each_limit_has_an_option_that_raises_it(self):
         nested = "[" * 150 + "]" * 150
         deep = f'{{"op":"put","start":1,"end":2,"value":{nested}}}'
