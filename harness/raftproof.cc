@@ -6,7 +6,6 @@
 #include <array>
 #include <cstdio>
 #include <initializer_list>
-#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -82,9 +81,9 @@ std::string Complaint(const CLI::App& command, const CLI::ParseError& error) {
   return error.what();
 }
 
-int PrintPythonHelp(std::string_view name) {
-  constexpr std::array kArguments = {"--help"};
-  return harness::LaunchPythonCommand(name, kArguments);
+int PrintPythonHelp(std::string_view name, bool all = false) {
+  return harness::LaunchPythonCommand(
+      name, std::array{all ? "--help-all" : "--help"});
 }
 
 // Adds the command `only`, or all if that is empty. `explain` describes all.
@@ -132,11 +131,13 @@ int Run(int argc, char** argv) {
                                         std::span(argv + 2, argv + argc));
   }
   CLI::App app(
-      "Tests a Raft library under simulated faults: its own, or yours with "
-      "--subject. To test a state machine, link it with the simulator, and "
-      "pass that program to `raftproof campaign --program`.");
+      "Test a Raft library under simulated faults: Raftproof's own, or yours "
+      "with --subject. To test a state machine, link it with the simulator, "
+      "and pass that program to `raftproof campaign --program`\n"
+      "run --for 1m\n"
+      "help run");
   app.name("raftproof");
-  app.formatter(std::make_shared<harness::Help>());
+  harness::UseHelp(app);
   app.require_subcommand(0, 1);
   app.set_version_flag("--version", Version());
   app.footer(
@@ -167,7 +168,8 @@ int Run(int argc, char** argv) {
         });
   }
   std::string topic;
-  CLI::App* help = app.add_subcommand("help", "print the help of a command");
+  CLI::App* help =
+      app.add_subcommand("help", "print the help of a command\nrun");
   help->footer("Exit codes: 0 success, 2 unknown command.");
   help->add_option("command", topic, "the command to describe");
   GroupByJob(app);
@@ -189,9 +191,10 @@ int Run(int argc, char** argv) {
     }
   } catch (const CLI::ParseError& error) {
     for (const CLI::App* parsed : app.get_subcommands()) {
-      if (error.get_name() == "CallForHelp" &&
+      const bool all = error.get_name() == "CallForAllHelp";
+      if ((all || error.get_name() == "CallForHelp") &&
           harness::IsPythonCommand(parsed->get_name())) {
-        return PrintPythonHelp(parsed->get_name());
+        return PrintPythonHelp(parsed->get_name(), all);
       }
     }
     if (error.get_exit_code() == 0) return app.exit(error);  // --help.

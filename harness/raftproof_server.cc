@@ -12,7 +12,7 @@ int main(int argc, char** argv) {
   mallopt(M_TRIM_THRESHOLD, 256 << 20);
 #endif
   return harness::BackendMain(
-      "Tests kv_server and the HTTP transport in virtual time", "kv_server",
+      "Test kv_server and the HTTP transport in virtual time", "kv_server",
       {.by_drive = {{harness::Drive::kServer,
                      harness::server_sim::OpenServerBackend}}},
       nullptr, argc, argv);

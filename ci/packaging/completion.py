@@ -77,9 +77,9 @@ def parse_help(text: str) -> Command:
 def commands_of(program: pathlib.Path, *words: str) -> dict[str, Command]:
     """Returns this command and all below it, by their full names."""
     name = " ".join((program.name, *words))
-    command = parse_help(output_of(program, *words, "--help"))
+    command = parse_help(output_of(program, *words, "--help-all"))
     if "--help" not in command.flags:
-        raise PackagingError(f"found no options in `{name} --help`")
+        raise PackagingError(f"found no options in `{name} --help-all`")
     if name == "raftproof campaign":
         command.subcommands = set(MODES)
     commands = {name: command}

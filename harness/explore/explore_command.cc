@@ -1,6 +1,7 @@
 #include "harness/explore/explore_command.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
@@ -13,6 +14,7 @@
 #include <new>
 #include <nlohmann/json.hpp>
 #include <string>
+#include <string_view>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -27,7 +29,7 @@
 #include "harness/explore/state_count.h"
 #include "harness/flags/called.h"
 #include "harness/flags/given.h"
-#include "harness/flags/help_item.h"
+#include "harness/flags/help.h"
 #include "harness/flags/shell_word.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/units.h"
@@ -35,7 +37,6 @@
 #include "harness/trace/files.h"
 #include "harness/trace/trace.h"
 #include "harness/trace/verdict/record_json_command.h"
-#include "harness/world/named_values.h"
 
 namespace harness {
 namespace {
@@ -251,13 +252,12 @@ int Run(Options& options, const std::string& command) {
 }
 
 std::string SetHelp() {
-  std::string text = "name=value, as in a model file. The bounds are:";
-  for (const Bound& bound : Bounds()) {
-    const std::string choices = ListChoices(bound.names);
-    text += HelpItem(fmt::format("{} ({}{}{})", bound.name, bound.help,
-                                 choices.empty() ? "" : ": ", choices));
-  }
-  return text + "\nThe settings and options of run --set are accepted too.";
+  std::vector<std::string_view> names;
+  for (const Bound& bound : Bounds()) names.push_back(bound.name);
+  return fmt::format(
+      "name=value, as for `run --set`, or a bound: {}. `explain NAME` "
+      "describes each",
+      fmt::join(names, ", "));
 }
 
 void AddStartOptions(CLI::App& explore, Options& options) {
@@ -266,7 +266,7 @@ void AddStartOptions(CLI::App& explore, Options& options) {
                      "there");
   explore
       .add_option("--step", options.step,
-                  "the number of actions before that state; by default all, or "
+                  "how many actions --from takes; by default all, or "
                   "all before a violation")
       ->check(CLI::Range(uint64_t{0}, uint64_t{1} << 32))
       ->needs("--from");
@@ -278,7 +278,7 @@ void AddStartOptions(CLI::App& explore, Options& options) {
       ->excludes("--from", "--checkpoint", "--resume", "model");
   explore
       .add_option("--seed", options.from_runs.first_seed,
-                  "seed of the first of those states")
+                  "seed of the first state of --from-runs")
       ->capture_default_str()
       ->check([](const std::string& text) {
         return text.starts_with('-') ? "must be 0 or more, not " + text : "";
@@ -293,18 +293,17 @@ void AddExploreCommand(CLI::App& app, int& exit_code,
   auto options = std::make_shared<Options>();
   options->from_runs.run = std::move(random_run);
   CLI::App* explore = app.add_subcommand(
-      "explore", "model-check every schedule within given bounds");
+      "explore",
+      "model-check every schedule within given bounds\n"
+      "--set nodes=3 timeouts=1 proposals=1\n"
+      "--from-runs 100 --for 1m");
   explore->footer(
-      "Exit codes: 0 no violation, 1 a violation, a missed goal of goals= or "
-      "a state count that differs "
-      "from states=, 2 bad usage or input, 3 stopped by a limit, "
+      "Exit codes: 0 no violation, 1 a violation, or the goals= or states= of "
+      "the model file are not met, 2 bad usage or input, 3 stopped by a limit, "
       "interrupted, or the bounds prevent an election or a requested call or "
-      "fault. A "
-      "differing count is only a warning if the file's "
-      "semantics= is missing or from another version. The file's count is "
-      "not compared if --set changes the states that are searched.");
+      "fault.");
   explore->add_option("model", options->model,
-                      "a model file, as in corpus/models; optional");
+                      "a file of name=value lines, as for --set; optional");
   explore->add_option("--set", options->set, SetHelp());
   explore->add_option("--order", options->order, "search order")
       ->capture_default_str()
@@ -355,6 +354,9 @@ void AddExploreCommand(CLI::App& app, int& exit_code,
       ->capture_default_str();
   explore->add_flag("--json", options->json,
                     "print the report as one JSON object");
+  SetCommonOptions(*explore, {"--set", "--jobs", "--for", "--states",
+                              "--checkpoint", "--resume", "--from", "--step",
+                              "--from-runs", "--subject", "--out", "--json"});
   explore->callback([options, explore, &exit_code] {
     exit_code = Run(*options, fmt::format("{} explore {}", ShellWord(Called()),
                                           GivenOptions(*explore)));

@@ -3,20 +3,22 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <CLI/CLI.hpp>
 #include <algorithm>
+#include <cctype>
+#include <memory>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
-#include "harness/flags/help_item.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/wrap.h"
 
 namespace harness {
 namespace {
 
-constexpr size_t kColumn = kHelpColumn;  // Where descriptions begin.
+constexpr size_t kColumn = 26;  // Where descriptions begin.
+constexpr const char* kRareGroup = "More options";
 
 // A name and, beside or below it, what it is for.
 std::string Row(std::string_view name, std::string_view description) {
@@ -66,15 +68,7 @@ std::string ChoicesOf(const Taken& taken) {
   return dash == std::string::npos ? choices : choices.replace(dash, 3, " to ");
 }
 
-}  // namespace
-
-std::string Help::make_option(const CLI::Option* option,
-                              bool is_positional) const {
-  return Row(make_option_name(option, is_positional) + make_option_opts(option),
-             make_option_desc(option));
-}
-
-std::string Help::make_option_opts(const CLI::Option* option) const {
+std::string ValueOf(const CLI::Option* option) {
   const Taken taken = TakenBy(*option);
   if (taken.type.empty()) return "";  // A flag.
   std::string text = " " + WordFor(taken);
@@ -85,7 +79,7 @@ std::string Help::make_option_opts(const CLI::Option* option) const {
   return many ? text + " ..." : text;
 }
 
-std::string Help::make_option_desc(const CLI::Option* option) const {
+std::string DescriptionOf(const CLI::Option* option) {
   std::vector<std::string> rules;
   const std::string choices = ChoicesOf(TakenBy(*option));
   if (!choices.empty()) rules.push_back(choices);
@@ -105,25 +99,76 @@ std::string Help::make_option_desc(const CLI::Option* option) const {
                      fmt::join(rules, "; "));
 }
 
-std::string Help::make_subcommand(const CLI::App* command) const {
-  return Row(command->get_display_name(true), command->get_description());
+std::vector<std::string> LinesOf(const CLI::App* command) {
+  return CLI::detail::split(command->get_description(), '\n');
 }
 
-std::string Help::make_description(const CLI::App* app) const {
-  return Wrapped(CLI::Formatter::make_description(app), TerminalWidth());
+std::string Introduction(const CLI::App* command, const std::string& name) {
+  std::vector<std::string> lines = LinesOf(command);
+  lines[0][0] = static_cast<char>(std::toupper(lines[0][0]));
+  std::string text = Wrapped(lines[0] + ".", TerminalWidth()) + "\n\n";
+  for (size_t i = 1; i < lines.size(); ++i)
+    text += fmt::format("    {} {}\n", name, lines[i]);
+  return text;
 }
 
-// Later versions of CLI11 leave the label out and add empty lines.
-std::string Help::make_usage(const CLI::App* app, std::string name) const {
-  const std::string usage = CLI::detail::trim_copy(
-      CLI::Formatter::make_usage(app, std::move(name)));
-  return (usage.starts_with("Usage:") ? "" : "Usage: ") + usage + "\n";
+class Help : public CLI::Formatter {
+ public:
+  std::string make_help(const CLI::App* command, std::string name,
+                        CLI::AppFormatMode mode) const override {
+    const bool all = mode == CLI::AppFormatMode::All;
+    // Later versions of CLI11 leave the label out and add empty lines.
+    const std::string usage = CLI::detail::trim_copy(make_usage(command, name));
+    std::string text = Introduction(command, name) +
+                       (usage.starts_with("Usage:") ? "\n" : "\nUsage: ") +
+                       usage + "\n";
+    std::string arguments;
+    std::string common;
+    std::string rare;
+    for (const CLI::Option* option : command->get_options()) {
+      if (option->get_group().empty()) continue;  // It is hidden.
+      const bool is_help = option == command->get_help_ptr() ||
+                           option == command->get_help_all_ptr();
+      if (is_help && !all) continue;
+      if (option->get_positional()) arguments += RowOf(option, true);
+      if (!option->nonpositional()) continue;
+      const bool is_rare = is_help || option->get_group() == kRareGroup;
+      (is_rare ? rare : common) += RowOf(option, false);
+    }
+    text += make_subcommands(command, CLI::AppFormatMode::Normal);
+    if (!arguments.empty()) text += "\nArguments:\n" + arguments;
+    if (!common.empty()) text += "\nOptions:\n" + common;
+    if (all) text += fmt::format("\n{}:\n{}", kRareGroup, rare);
+    text += "\n" + Wrapped(command->get_footer(), TerminalWidth()) + "\n";
+    return all || rare.empty() ? text : text + "\n--help-all has the rest.\n";
+  }
+
+  std::string make_subcommand(const CLI::App* command) const override {
+    return Row(command->get_name(), LinesOf(command).front());
+  }
+
+ private:
+  std::string RowOf(const CLI::Option* option, bool is_positional) const {
+    return Row(make_option_name(option, is_positional) + ValueOf(option),
+               DescriptionOf(option));
+  }
+};
+
+}  // namespace
+
+void UseHelp(CLI::App& program) {
+  program.formatter(std::make_shared<Help>());
+  program.set_help_flag("-h,--help", "list the common options");
+  program.set_help_all_flag("--help-all", "list all options");
 }
 
-std::string Help::make_footer(const CLI::App* app) const {
-  const std::string footer = CLI::Formatter::make_footer(app);
-  if (footer.empty()) return footer;
-  return Wrapped(footer, TerminalWidth()) + "\n";
+void SetCommonOptions(CLI::App& command,
+                      std::initializer_list<const char*> names) {
+  std::vector<CLI::Option*> rare = command.get_options();
+  for (const char* name : names) std::erase(rare, command.get_option(name));
+  for (CLI::Option* option : rare) {
+    if (!option->get_group().empty()) option->group(kRareGroup);
+  }
 }
 
 }  // namespace harness

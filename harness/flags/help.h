@@ -1,23 +1,20 @@
-// How the help of every command looks: options and what they take in one
-// column, what they do and what may be given beside them, no line longer than
-// the terminal.
+// The `--help` and `--help-all` of every command that is written in C++.
+//
+// The first line of a command's description is its purpose. Each further line
+// is the arguments of an example, which the help prints behind the command.
 #pragma once
 
-#include <CLI/CLI.hpp>
-#include <string>
+#include <CLI/App.hpp>
+#include <initializer_list>
 
 namespace harness {
 
-class Help : public CLI::Formatter {
- public:
-  std::string make_option(const CLI::Option* option,
-                          bool is_positional) const override;
-  std::string make_option_opts(const CLI::Option* option) const override;
-  std::string make_option_desc(const CLI::Option* option) const override;
-  std::string make_subcommand(const CLI::App* command) const override;
-  std::string make_description(const CLI::App* app) const override;
-  std::string make_usage(const CLI::App* app, std::string name) const override;
-  std::string make_footer(const CLI::App* app) const override;
-};
+// Subcommands inherit the help, so call this before adding them.
+void UseHelp(CLI::App& program);
+
+// Leaves all options of `command` to `--help-all`, except these: at most 12.
+// REQUIRES: `command` has them.
+void SetCommonOptions(CLI::App& command,
+                      std::initializer_list<const char*> names);
 
 }  // namespace harness

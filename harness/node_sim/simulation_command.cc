@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <cerrno>
 #include <cstdio>
 #include <memory>
 #include <string>
@@ -36,13 +37,33 @@ void RemoveOptionsOfOthers(CLI::App& app) {
                                         {"explore", "--resume"},
                                         {"minimize", "--certify"},
                                         {"minimize", "--certify-for"},
-                                        {"view", "--last"},
-                                        {"explain", "--isolate"}}) {
+                                        {"view", "--last"}}) {
     CLI::App* const subcommand = app.get_subcommand(command);
     subcommand->remove_option(subcommand->get_option(option));
   }
+}
+
+void DescribeForStateMachines(CLI::App& app) {
+  app.get_subcommand("run")->description(
+      "test the state machine on simulated clusters under random faults\n"
+      "--for 1m --jobs 4\n"
+      "--runs 100 --set nodes=3 --until-violation");
+  app.get_subcommand("run")->footer(
+      "Exit codes: 0 no violation, 1 a violation, 2 bad usage or input, 3 "
+      "interrupted or inconclusive.");
+  app.get_subcommand("explore")->get_option("--set")->description(
+      "name=value, as for `run --set`, or a bound such as proposals, reads, "
+      "crashes or timeouts (docs/model-checking.md)");
+  app.get_subcommand("explore")->description(
+      "test the state machine under every schedule within given bounds\n"
+      "--from-runs 100 --for 1m");
+  app.get_subcommand("explain")->description(
+      "list the checks and settings of the state machine, or describe a term\n"
+      "replicas_match_reference");
   CLI::App* const view = app.get_subcommand("view");
-  view->description("show a trace as text, a diagram or a web page");
+  view->description(
+      "show a trace of the state machine as text, a diagram or a web page\n"
+      "failure.textproto --html trace.html");
   view->get_option("trace")->description("a trace file, or a fuzzer's input");
 }
 
@@ -67,7 +88,7 @@ int SimulationMainWith(AddCommand further, const Workload& workload, int argc,
     if (further != nullptr) further(app, exit_code, nodes);
   };
   return BackendMain(
-      "Tests a state machine on simulated Raft nodes under faults",
+      "Test a state machine on simulated Raft nodes under faults",
       workload.name, nodes, searches, argc, argv);
 }
 
@@ -75,8 +96,9 @@ int BackendMain(const std::string& description, const std::string& tested,
                 const BackendTable& backends,
                 const std::function<void(CLI::App&, int& exit_code)>& searches,
                 int argc, char** argv) {
-  CLI::App app(description);
-  app.formatter(std::make_shared<Help>());
+  CLI::App app(description + "\nrun --for 1m\nminimize failure.textproto",
+               program_invocation_short_name);
+  UseHelp(app);
   app.require_subcommand(1);
   app.set_version_flag(
       "--version", fmt::format("raftproof {} with {}", raft::kVersion, tested));
@@ -90,7 +112,10 @@ int BackendMain(const std::string& description, const std::string& tested,
   AddMinimizeCommand(app, exit_code, backends);
   AddViewCommand(app, exit_code, backends);
   AddExplainCommand(app, exit_code, backends);
-  if (backends.by_drive.contains(Drive::kNode)) RemoveOptionsOfOthers(app);
+  if (backends.by_drive.contains(Drive::kNode)) {
+    RemoveOptionsOfOthers(app);
+    DescribeForStateMachines(app);
+  }
   app.parse_complete_callback([&] {
     const CLI::Option* const json =
         app.get_subcommands().front()->get_option_no_throw("--json");

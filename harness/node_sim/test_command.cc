@@ -3,12 +3,12 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <cerrno>
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
-#include <memory>
 #include <string>
 #include <vector>
 
@@ -103,8 +103,11 @@ bool TracesPass(const Workload& workload,
 }  // namespace
 
 int SimulationTestMain(const Workload& workload, int argc, char** argv) {
-  CLI::App app("Tests a state machine on simulated Raft nodes under faults");
-  app.formatter(std::make_shared<Help>());
+  CLI::App app(
+      "Test a state machine on simulated Raft nodes under faults\n"
+      "--runs 100 --seed 7",
+      program_invocation_short_name);
+  UseHelp(app);
   app.footer("Exit codes: 0 passed, 1 failed, 2 invalid usage.");
   SimulationOptions options;
   AddTestOptions(app, options);

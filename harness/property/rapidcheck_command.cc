@@ -16,6 +16,7 @@
 
 #include "harness/action/crash/interrupts.h"
 #include "harness/flags/called.h"
+#include "harness/flags/help.h"
 #include "harness/flags/plural.h"
 #include "harness/flags/printable_length.h"
 #include "harness/flags/shell_word.h"
@@ -45,6 +46,7 @@ struct Options {
   double seconds = 0;  // 0: no limit.
   std::string folder = "out";
   bool json = false;
+  bool no_minimize = false;
   BackendFlags backend;
 };
 
@@ -116,8 +118,9 @@ void CompleteSpec(Options& options) {
       .occasional =
           first.pinned.empty() ? options.backend.occasional() : nullptr,
       .one_in = kNodeOneIn};
-  const auto has_time = [&spec, end = Clock::now() + spec.time] {
-    return !stop_requested && (spec.time.count() == 0 || Clock::now() < end);
+  const auto has_time = [&options, &spec, end = Clock::now() + spec.time] {
+    return !options.no_minimize && !stop_requested &&
+           (spec.time.count() == 0 || Clock::now() < end);
   };
   spec.source = std::bind_front(Cases, first, has_time);
 }
@@ -216,7 +219,9 @@ void AddRapidCheckCommand(CLI::App& app, int& exit_code,
                           const BackendTable& backends) {
   const auto options = std::make_shared<Options>();
   CLI::App* const command = app.add_subcommand(
-      "rapidcheck", "check schedules that RapidCheck generates and shrinks");
+      "rapidcheck",
+      "check schedules that RapidCheck generates and shrinks\n"
+      "--runs 10k");
   command->footer(
       "It stops at the first violation.\nExit codes: 0 no violation, 1 a "
       "violation, 2 bad usage or input, 3 interrupted or inconclusive.");
@@ -243,8 +248,12 @@ void AddRapidCheckCommand(CLI::App& app, int& exit_code,
     AddAllowConstantResults(*command, options->spec);
   command->add_option("--out", options->folder, "directory for a failing trace")
       ->capture_default_str();
+  command->add_flag("--no-minimize", options->no_minimize,
+                    "do not shrink a failing schedule");
   command->add_flag("--json", options->json,
                     "print the report as one JSON object");
+  SetCommonOptions(*command, {"--seed", "--runs", "--for", "--set", "--subject",
+                              "--out", "--json"});
   command->callback([options, &exit_code] { exit_code = Run(*options); });
 }
 

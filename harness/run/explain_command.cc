@@ -11,6 +11,7 @@
 
 #include "harness/action/named/tables.h"
 #include "harness/explore/model.h"
+#include "harness/flags/help.h"
 #include "harness/flags/nearest.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/wrap.h"
@@ -336,13 +337,17 @@ void AddExplainCommand(CLI::App& app, int& exit_code,
   CLI::App* explain =
       app.add_subcommand("explain",
                          "describe an invariant, counter, strategy, setting, "
-                         "model bound or fault");
+                         "model bound or fault\n"
+                         "election_safety\n"
+                         "--subject ./adapter");
   explain->footer("Exit codes: 0 success, 2 bad usage or an unknown name.");
   explain->add_option("name", *words, "names to describe; default all");
   auto json = std::make_shared<bool>(false);
   explain->add_flag("--json", *json, "print the entries as one JSON object");
   auto flags = std::make_shared<BackendFlags>();
   flags->AddTo(*explain, backends)->excludes("name");
+  explain->remove_option(explain->get_option("--isolate"));
+  SetCommonOptions(*explain, {"--json", "--subject"});
   explain->callback([words, json, flags, backends, &app, &exit_code] {
     const nlohmann::json program = ProgramFacts(app, backends);
     exit_code = flags->tests_user_code() && words->empty()

@@ -16,6 +16,7 @@
 #include "harness/explore/model.h"
 #include "harness/flags/called.h"
 #include "harness/flags/given.h"
+#include "harness/flags/help.h"
 #include "harness/flags/shell_word.h"
 #include "harness/flags/units.h"
 #include "harness/run/commands.h"
@@ -186,7 +187,9 @@ void AddMinimizeCommand(CLI::App& app, int& exit_code,
   using namespace minimize_command;
   auto options = std::make_shared<Options>();
   CLI::App* minimize =
-      app.add_subcommand("minimize", "shrink a failing trace and explain it");
+      app.add_subcommand("minimize",
+                         "shrink a failing trace and explain it\n"
+                         "failure.textproto --out short.textproto");
   minimize->footer(
       "Exit codes: 0 minimized, 2 bad usage or input, or the trace has no "
       "violation, 3 interrupted: the written trace may not be minimal.");
@@ -212,6 +215,8 @@ void AddMinimizeCommand(CLI::App& app, int& exit_code,
   CLI::Option* subject = options->subject.AddForTrace(*minimize, backends);
   subject->excludes("--certify");
   AddMinimizeTime(*minimize, options->minimize_seconds);
+  SetCommonOptions(*minimize, {"--out", "--certify", "--json", "--subject",
+                               "--minimize-for"});
   minimize->callback([options, minimize, &exit_code] {
     options->command = fmt::format("{} minimize {}", ShellWord(Called()),
                                    GivenOptions(*minimize));

@@ -14,6 +14,7 @@
 
 #include "harness/flags/called.h"
 #include "harness/flags/given.h"
+#include "harness/flags/help.h"
 #include "harness/flags/shell_word.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/wrap.h"
@@ -351,15 +352,14 @@ void AddReplayCommand(CLI::App& app, int& exit_code,
   using namespace replay_command;
   auto options = std::make_shared<Options>();
   CLI::App* replay =
-      app.add_subcommand("replay", "replay a trace and check the invariants");
+      app.add_subcommand("replay",
+                         "replay a trace and check the invariants\n"
+                         "failure.textproto --verbose\n"
+                         "failure.textproto --regression");
   replay->footer(
-      "With --regression, a replay diverges if another invariant is violated "
-      "than the recorded one, if more actions are not applicable than were "
-      "accepted, or if a state machine has other results than the recorded "
-      "ones.\n\n"
       "Exit codes: 0 no violation, 1 a violation, 2 bad usage or input, 3 the "
-      "replay diverged: the violation, a state or a counter differs from the "
-      "recorded one.");
+      "replay diverged: the violation, a state, a result or a counter differs "
+      "from the recorded one.");
   replay
       ->add_option(
           "trace", options->path,
@@ -396,6 +396,8 @@ void AddReplayCommand(CLI::App& app, int& exit_code,
   AddFileOptions(*replay, *options);
   options->subject.AddWatchdogTo(*replay);
   options->subject.AddForTrace(*replay, backends);
+  SetCommonOptions(*replay, {"--verbose", "--step", "--json", "--log", "--break",
+                             "--regression", "--accept", "--subject"});
   replay->callback([options, replay, &exit_code] {
     options->command =
         fmt::format("{} replay {}", ShellWord(Called()), GivenOptions(*replay));

@@ -16,6 +16,7 @@
 #include "harness/flags/assignments.h"
 #include "harness/flags/called.h"
 #include "harness/flags/given.h"
+#include "harness/flags/help.h"
 #include "harness/flags/nearest.h"
 #include "harness/flags/printable_length.h"
 #include "harness/flags/terminal.h"
@@ -321,7 +322,10 @@ void AddRunCommand(CLI::App& app, int& exit_code,
   auto options = std::make_shared<Options>();
   CampaignSpec& spec = options->spec;
   CLI::App* run = app.add_subcommand(
-      "run", "simulate clusters under random faults and check the invariants");
+      "run",
+      "simulate clusters under random faults and check the invariants\n"
+      "--for 1m --jobs 4\n"
+      "--subject ./adapter --until-violation");
   run->footer(
       "Exit codes: 0 no violation, 1 a violation or an expected coverage goal "
       "that was never reached, 2 bad usage or input, 3 interrupted or "
@@ -393,11 +397,14 @@ void AddRunCommand(CLI::App& app, int& exit_code,
       ->excludes("--set", "--nodes");
   run->add_option(
          "--step", options->start.step,
-         "the number of those actions; by default all, or all before a "
+         "how many actions --from takes; by default all, or all before a "
          "violation or the end of the run")
       ->check(CLI::Range(uint64_t{0}, uint64_t{1} << 32))
       ->needs("--from");
   AddMinimizeTime(*run, options->minimize_seconds);
+  SetCommonOptions(*run, {"--seed", "--runs", "--for", "--jobs", "--subject",
+                          "--set", "--strategy", "--out", "--until-violation",
+                          "--json", "--guided", "--from"});
   run->callback([options, run, &exit_code] {
     options->has_steps = run->count("--steps") != 0;
     options->given = GivenOptions(*run);

@@ -110,7 +110,8 @@ void AddScriptCommand(CLI::App& app, int& exit_code) {
   CLI::App* script =
       app.add_subcommand("script",
                          "run data-driven test scripts in etcd/raft's format "
-                         "(interaction, confchange, quorum)");
+                         "(interaction, confchange, quorum)\n"
+                         "corpus/scripts --rewrite");
   script->footer(
       "Exit codes: 0 all scripts passed or were rewritten, 1 an output differs "
       "from the expected one, 2 bad usage or input.");

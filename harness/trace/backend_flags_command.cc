@@ -43,13 +43,13 @@ std::vector<std::string> SplitIgnored(std::string_view value) {
   return parts;
 }
 
-// An empty group hides an option from the help.
-void HideSubjectOptions(CLI::App& command, CLI::Option* subject) {
+// --subject stays, hidden by an empty group, to explain its refusal.
+void RemoveSubjectOptions(CLI::App& command, CLI::Option* subject) {
   subject->group("")->check([](const std::string&) {
     return "this program tests only its own state machine";
   });
   for (CLI::Option* option : command.get_options()) {
-    if (option->get_needs().contains(subject)) option->group("");
+    if (option->get_needs().contains(subject)) command.remove_option(option);
   }
 }
 
@@ -98,9 +98,8 @@ CLI::Option* BackendFlags::AddTo(CLI::App& command, BackendTable table,
             "lost_calls, shutdown, crash or duplicate");
   command
       .add_option("--ignore", ignored_,
-                  "do not check this invariant; or skip a known "
-                  "violation and its consequences, given its signature, such "
-                  "as 'election_safety: two_leaders'")
+                  "do not check this invariant; or skip a known violation and "
+                  "its consequences, given the signature from its report")
       ->allow_extra_args(false);
   command
       .add_option("--known", settings_.known,
@@ -137,18 +136,18 @@ CLI::Option* BackendFlags::AddTo(CLI::App& command, BackendTable table,
                 "try each run in a child process first, so that a crash or a "
                 "hang is a violation; half as fast")
       ->excludes(subject_);
-  if (table_.adapter == nullptr) HideSubjectOptions(command, subject_);
+  if (table_.adapter == nullptr) RemoveSubjectOptions(command, subject_);
   return subject_;
 }
 
 CLI::Option* BackendFlags::AddForTrace(CLI::App& command, BackendTable table) {
   CLI::Option* const subject = AddTo(command, std::move(table));
+  if (table_.adapter == nullptr) return subject;
   command
       .add_option("--set", assignments_,
                   "override an option of the subject, as name=value")
       ->allow_extra_args(false)
       ->needs(subject);
-  if (table_.adapter == nullptr) command.get_option("--set")->group("");
   return subject;
 }
 

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/flags/help.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/units.h"
 #include "harness/strategy/bytes.h"
@@ -149,7 +150,9 @@ void AddViewCommand(CLI::App& app, int& exit_code,
   auto options = std::make_shared<Options>();
   CLI::App* view = app.add_subcommand("view",
                                       "show a trace or a cluster's recordings "
-                                      "as text, a diagram or a web page");
+                                      "as text, a diagram or a web page\n"
+                                      "failure.textproto --story\n"
+                                      "failure.textproto --html trace.html");
   view->footer("Exit codes: 0 success, 2 bad usage or input.");
   view->add_option("trace", options->paths,
                    "a trace file, a schedule fuzzer's input, or the recordings "
@@ -171,6 +174,8 @@ void AddViewCommand(CLI::App& app, int& exit_code,
                  "print a GoogleTest that repeats the trace")
       ->excludes("--text", "--story", "--mermaid", "--html");
   options->subject.AddForTrace(*view, backends);
+  SetCommonOptions(*view, {"--last", "--html", "--text", "--mermaid", "--story",
+                           "--test", "--subject"});
   view->callback([options, &exit_code] { exit_code = View(*options); });
 }
 

@@ -214,7 +214,9 @@ int Cut(CutRequest request) {
 
 void AddCut(CLI::App& wal, std::shared_ptr<Options> options, int& exit_code) {
   CLI::App* command = wal.add_subcommand(
-      "cut", "copy the recoverable part of a log, for a node with a new ID");
+      "cut",
+      "copy the recoverable part of a log, for a node with a new ID\n"
+      "data/kv-1 --after 120 --to data/kv-4");
   command->footer(
       "The recovery procedure is in docs/recovery.md.\n"
       "Exit codes: 0 copied, 2 bad usage or the copy failed.");
@@ -247,7 +249,9 @@ void AddCut(CLI::App& wal, std::shared_ptr<Options> options, int& exit_code) {
 
 void AddWalCommand(CLI::App& app, int& exit_code) {
   CLI::App* wal = app.add_subcommand(
-      "wal", "print, verify or copy write-ahead logs without modifying them");
+      "wal",
+      "print, verify or copy write-ahead logs without modifying them\n"
+      "data/kv-1");
   wal->footer(
       "A node truncates a torn tail when it starts, and refuses to start with "
       "a damaged log.\nExit codes: 0 intact or torn tail, 1 damaged, 2 bad "
@@ -257,7 +261,9 @@ void AddWalCommand(CLI::App& app, int& exit_code) {
   const auto options = std::make_shared<Options>();
   AddOptions(*wal, *options);
   CLI::App* verify = wal->add_subcommand(
-      "verify", "report whether a log is intact, torn or damaged");
+      "verify",
+      "report whether a log is intact, torn or damaged\n"
+      "data/kv-1 data/kv-2 data/kv-3");
   AddOptions(*verify, *options);
   AddCut(*wal, options, exit_code);
   wal->callback([=, &exit_code] {

@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from ci.checks.manual.pages import Block, Page
 
 PROGRAMS = ("raftproof", "kv_server", "kv")
-WITH_SUBCOMMANDS = (("raftproof",), ("raftproof", "wal"), ("kv",),
+WITH_SUBCOMMANDS = (("raftproof",), ("raftproof", "wal"), ("kv",), ("bank",),
                     ("ci/campaign",), ("ci/cluster",), ("ci/interop",))
 # The left side has the options of the right side.
 ALIASES = ((["ci/raftproof"], ["raftproof"]),
@@ -72,7 +72,7 @@ def mentions(text: str, word: str) -> bool:
 def help_of(*words: str) -> str:
     """Returns the help, or "" if the program refuses the words."""
     done = subprocess.run(
-        (*words, "--help"), text=True, check=False, stdin=subprocess.DEVNULL,
+        (*words, "--help-all"), text=True, check=False, stdin=subprocess.DEVNULL,
         capture_output=True, env={**os.environ, "COLUMNS": "200"})
     return done.stdout if done.returncode == 0 else ""
 
@@ -119,7 +119,7 @@ class Checker:
                 yield from self.option_errors(words[0], words[1:])
 
     def option_errors(self, program: str, words: list[str]) -> Iterator[str]:
-        if program not in PROGRAMS and not (self.root / program).exists():
+        if program not in self.programs and not (self.root / program).exists():
             yield f"there is no {program}"
             return
         if not words:
@@ -149,7 +149,7 @@ class Checker:
                 if previous == "--set" and word[:1].islower():
                     yield from self.setting_errors(word.split("=")[0])
                 continue
-            if name != "--help" and not mentions(text, name):
+            if not name.startswith("--help") and not mentions(text, name):
                 yield f"the help of {' '.join(command)} lacks {name}"
 
     def setting_errors(self, name: str) -> Iterator[str]:

@@ -53,7 +53,7 @@ class OptionsTest(unittest.TestCase):
         table = text.split("## Server flags")[1].split("\n## ")[0]
         first_cells = " ".join(re.findall(r"^\| (.*?) \|", table, re.MULTILINE))
         self.assertEqual(
-            {"--help", *commands.OPTION.findall(first_cells)},
+            {"--help", "--help-all", *commands.OPTION.findall(first_cells)},
             set(commands.OPTION.findall(self.checker.help("kv_server"))))
 
     def test_mistakes_are_found(self):

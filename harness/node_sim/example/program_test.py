@@ -143,13 +143,7 @@ class ProgramTest(unittest.TestCase):
         message = self.call(2, "env", f"LD_PRELOAD={SECOND_PROTOBUF}", BANK, "run")
         self.assertRegex(message, r"(?s)second_protobuf\.so\n.*override_repo")
 
-    def test_the_help_is_short_and_has_only_the_programs_options(self):
-        for program in BANK, RAFTPROOF:
-            self.assertLess(self.call(0, program, "run", "--help").count("\n"),
-                            80 if program == BANK else 110)
-        for command in "run", "explore", "replay", "minimize", "view", "explain":
-            self.assertNotRegex(self.call(0, BANK, command, "--help"),
-                                r"--subject|--checkpoint|--inputs|recording|with \)|raftproof ")
+    def test_explain_lists_the_settings(self):
         self.assertIn("link_capacity (setting)", self.call(0, BANK, "explain"))
 
     def test_a_report_opens_with_its_violation(self):

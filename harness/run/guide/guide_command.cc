@@ -26,7 +26,7 @@ void GuideFlags::AddTo(CLI::App& command) {
                    "rare coverage goals");
   command.add_option("--guide", path_,
                      "as --guided, and keep what the search learns in this "
-                     "file; use one file for each subject and set of options");
+                     "file; use one for each program and set of options");
   command.add_option("--vary", recipe_,
                      "make every run a variation of this recipe, which a "
                      "guided search prints with a violation");

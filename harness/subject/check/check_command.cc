@@ -66,8 +66,10 @@ int RunChecks(BackendFlags& flags, bool json) {
 }  // namespace
 
 void AddCheckSubjectCommand(CLI::App& app, int& exit_code) {
-  CLI::App* check = app.add_subcommand(
-      "check-subject", "check the adapter of another Raft implementation");
+  CLI::App* check =
+      app.add_subcommand("check-subject",
+                         "check the adapter of another Raft implementation\n"
+                         "'python3 adapter.py'");
   check->footer(
       "Elects a leader, writes, restarts nodes and tries each capability, and "
       "repeats all of it to check determinism.\n"
@@ -76,6 +78,7 @@ void AddCheckSubjectCommand(CLI::App& app, int& exit_code) {
   const auto flags = std::make_shared<BackendFlags>();
   flags->AddTo(*check, {.adapter = subject::OpenAdapter}, "command,--subject")
       ->required();
+  check->remove_option(check->get_option("--isolate"));
   const auto json = std::make_shared<bool>(false);
   check->add_flag("--json", *json, "print the results as one JSON object");
   check->callback(

@@ -183,8 +183,12 @@ int WatchLeader(KvClient& client, const Arguments&) {
 }
 
 int Run(int argc, char** argv) {
-  CLI::App app("Command-line client for a kv_server cluster");
+  CLI::App app(
+      "Read, write and administer a kv_server cluster.\n\n"
+      "    kv put color blue\n"
+      "    kv --servers http://127.0.0.1:9121 get color\n");
   app.name("kv")->fallthrough()->require_subcommand(0, 1);
+  app.set_help_all_flag("--help-all", "also list the options of each command");
   app.option_defaults()->always_capture_default();
   app.get_formatter()->label("UINT", "NUMBER");
   app.footer(
@@ -194,11 +198,12 @@ int Run(int argc, char** argv) {
   raft::http::TlsFiles tls;
   app.add_option(
          "--servers", servers,
-         "client addresses of the servers: URL,URL...; by default ports "
-         "12380, 22380 and 32380 of this machine, or else 9121")
+         "client addresses of the servers: URL,URL...; by\n"
+         "default ports 12380, 22380 and 32380 of this\n"
+         "machine, or else 9121")
       ->envname("KV_SERVERS");
   app.add_option("--timeout", patience_ms,
-                 "how long to retry, in milliseconds (1 to 3600000)")
+                 "time to retry, in milliseconds (1 to 3600000)")
       ->check(CLI::Range(1, 3'600'000).description(""));
   app.add_option("--tls-cert", tls.certificate,
                  "client certificate (PEM file)");
@@ -208,8 +213,14 @@ int Run(int argc, char** argv) {
 
   Arguments given;
   std::function<int(KvClient&, const Arguments&)> chosen;
-  const auto add = [&](const char* name, const char* what, auto command) {
-    CLI::App* const sub = app.add_subcommand(name, what);
+  // `example` starts with the name, and is only in the command's own help.
+  const auto add = [&](const std::string& example, const char* what,
+                       auto command) {
+    CLI::App* const sub =
+        app.add_subcommand(example.substr(0, example.find(' ')), what);
+    sub->preparse_callback([=](size_t) {
+      sub->description(fmt::format("{}\n\n    kv {}\n", what, example));
+    });
     sub->callback([&chosen, command] { chosen = command; });
     return sub;
   };
@@ -223,40 +234,40 @@ int Run(int argc, char** argv) {
     sub->add_option("id", given.id)->required();
     return sub;
   };
-  key(add("put", "set the value of a key", Put))
+  key(add("put color blue", "set the value of a key", Put))
       ->add_option("value", given.value)
       ->required();
-  key(add("get", "print the value of a key", Get))
+  key(add("get color", "print the value of a key", Get))
       ->add_flag("--stale", given.stale,
-                 "read one server's local state, which may be stale");
+                 "read one server's state, which may be stale");
   CLI::App* const cas =
-      key(add("cas", "set a key if it has the expected value (compare-and-set)",
+      key(add("cas color blue red", "set a key if it has the expected value",
               CompareAndSet));
   cas->add_option("expected", given.expected,
-                  "expected value; empty means that the key must not exist")
+                  "empty means that the key must not exist")
       ->required();
   cas->add_option("value", given.value)->required();
-  key(add("delete", "delete a key", Delete));
+  key(add("delete color", "delete a key", Delete));
   CLI::App* const list =
-      add("list", "list keys with a prefix, and their values", List);
+      add("list col", "list keys with a prefix, and their values", List);
   list->add_option("prefix", given.key);
   list->add_flag("--json", given.json,
                  "print JSON, which is unambiguous for any bytes");
   list->footer("A long list is read in pages, which are not one snapshot.");
   add("members", "list the cluster's members", Members);
-  CLI::App* const joins = member(add("add", "add a member", Add));
+  CLI::App* const joins = member(add("add 4 http://d:9021", "add a member", Add));
   joins->add_option("address", given.address, "the new member's peer URL")
       ->required();
   joins->add_flag("--learner", given.learner,
                   "add it as a learner (non-voting)");
-  member(add("promote", "promote a learner to voter", Promote))
+  member(add("promote 4", "promote a learner to voter", Promote))
       ->add_flag("--force", given.force, "even if it has not caught up");
   CLI::App* const update =
-      member(add("update", "change a member's peer URL", Update));
+      member(add("update 4 http://e:9021", "change a member's peer URL", Update));
   update->add_option("address", given.address, "the new peer URL")->required();
   update->add_flag("--force", given.force,
                    "skip the quorum and duplicate checks");
-  CLI::App* const backup = add("backup", "save a backup of the store", Backup);
+  CLI::App* const backup = add("backup store.backup", "save a backup of the store", Backup);
   backup->add_option("file", given.file, "the file to write")->required();
   backup->add_flag("--stale", given.stale,
                    "save one server's state; needs no quorum");
@@ -265,8 +276,8 @@ int Run(int argc, char** argv) {
       ->add_flag("--json", given.json, "print the result as JSON");
   app.set_version_flag("--version", fmt::format("kv {}", raft::kVersion),
                        "print the version and exit");
-  member(add("remove", "remove a member permanently", Remove));
-  member(add("transfer", "transfer leadership to a member", Transfer));
+  member(add("remove 4", "remove a member permanently", Remove));
+  member(add("transfer 2", "transfer leadership to a member", Transfer));
   add("status", "print one server's status", Status);
   add("watch-leader", "print the leader whenever it changes", WatchLeader);
 

@@ -5,6 +5,7 @@
 
 #include <CLI/CLI.hpp>
 #include <filesystem>
+#include <set>
 #include <string_view>
 #include <system_error>
 #include <utility>
@@ -163,6 +164,25 @@ raft::Result<uint64_t> SnapshotEveryIn(const std::string& text) {
       text, kEntriesMax));
 }
 
+// Removes the rare options unless `all`, and wraps the others to 80 columns.
+std::string HelpOf(CLI::App& app, bool all) {
+  const std::set<std::string> common = {
+      "--id",     "--cluster",  "--port",    "--join",
+      "--listen", "--data",     "--tls-cert", "--tls-key",
+      "--tls-ca", "--restore", "--force-new-cluster", "--repair"};
+  const size_t width = 80 - app.get_formatter()->get_column_width();
+  for (CLI::Option* option : app.get_options()) {
+    std::string text = option->get_description();
+    for (size_t line = 0; line + width < text.size(); ++line) {
+      line = text.rfind(' ', line + width);
+      text.at(line) = '\n';
+    }
+    option->description(text);
+    if (!all && !common.contains(option->get_name())) app.remove_option(option);
+  }
+  return app.help();
+}
+
 std::string MachineName() {
   utsname system{};
   return uname(&system) == 0 ? system.nodename : "";
@@ -187,10 +207,12 @@ std::string CopiedLogDirectory(const Flags& flags) {
 raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
                                std::string& help) {
   CLI::App app(
-      "Run one member of a replicated key-value store built on Raftproof");
-  app.name("kv_server");
+      "Run one member of a replicated key-value store built on Raftproof.\n\n"
+      "    kv_server --data .\n"
+      "    kv_server --data . --id 2 --cluster http://a:9021,http://b:9021\n");
+  app.name("kv_server")->set_help_all_flag("--help-all", "list all options");
   app.footer(
-      "Exit codes: 0 stopped by a signal or removed from the cluster, 1 failed "
+      "Exit codes: 0 stopped by a signal or removed from the cluster, 1 failed\n"
       "while running, 2 bad usage or cannot start.");
   app.option_defaults()->always_capture_default();
   app.get_formatter()->label("UINT", "NUMBER");
@@ -273,7 +295,10 @@ raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
   try {
     app.parse(argc, argv);
   } catch (const CLI::CallForHelp&) {
-    help = app.help();
+    help = HelpOf(app, /*all=*/false) + "\n--help-all has the rest.\n";
+    return flags;
+  } catch (const CLI::CallForAllHelp&) {
+    help = HelpOf(app, /*all=*/true);
     return flags;
   } catch (const CLI::CallForVersion&) {
     help = fmt::format("kv_server {}\n", raft::kVersion);

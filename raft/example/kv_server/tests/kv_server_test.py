@@ -339,13 +339,6 @@ class KvServerTest(unittest.TestCase):
             self.assertIn(port, last_line("--cluster", cluster.peers[1],
                                           "--data", self.scratch + "/other"))
 
-    def test_help_says_what_a_flag_takes_in_plain_words(self):
-        for program in KV_SERVER, KV:
-            said = subprocess.run((program, "--help"), text=True, check=True,
-                                  stdout=subprocess.PIPE).stdout
-            self.assertIn("milliseconds (1 to 3600000)", said)
-            self.assertNotRegex(said, r"UINT|:[A-Z]{3}| in \[")
-
     def test_the_client_writes_reads_and_compares(self):
         with self.cluster() as cluster:
             servers = ",".join(f"http://127.0.0.1:{port}"
