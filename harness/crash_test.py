@@ -17,10 +17,8 @@ import tempfile
 import time
 import types
 import unittest
-from unittest import mock
 
 from harness.campaign.engines import strategies
-from harness.mutation import engines
 
 PROGRAM = pathlib.Path(sys.argv[1]).absolute()
 SANITIZED = re.search(rb"__[at]san_init", PROGRAM.read_bytes()) is not None
@@ -214,24 +212,6 @@ class CrashTest(unittest.TestCase):
             self.assertEqual(again.returncode, -signal.SIGABRT)
             signatures.add(death.signature)
         self.assertEqual(signatures, {"died: SIGABRT: "})
-
-    def test_mutation_testing_keeps_the_command(self):
-        self.mutant = {"failure": "abort", "term": RARE_TERM}
-        _, _, command = self.reproduced("run")
-        with (
-            mock.patch.dict(os.environ, self.environment()),
-            mock.patch.object(engines, "OUT", self.folder / "hunt"),
-        ):
-            hunted = engines.hunt(
-                types.SimpleNamespace(program=self.program),
-                types.SimpleNamespace(run_options=list),
-                "mixed",
-                1,
-                engines.Budget(100),
-            )
-        self.assertIn("killed by SIGABRT", hunted.death)
-        _, *arguments = shlex.split(command)
-        self.assertIn(shlex.join([str(PROGRAM.resolve()), *arguments]), hunted.death)
 
 
 if __name__ == "__main__":

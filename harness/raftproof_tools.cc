@@ -1,6 +1,5 @@
 #include "harness/raftproof_tools.h"
 
-#include "harness/bugs/bugs_command.h"
 #include "harness/lin/lin_command.h"
 #include "harness/script/script_command.h"
 #include "harness/subject/check/check_command.h"
@@ -13,7 +12,6 @@ void AddToolCommands(CLI::App& app, int& exit_code,
   if (wants("check-subject")) AddCheckSubjectCommand(app, exit_code);
   if (wants("lin")) AddLinCommand(app, exit_code);
   if (wants("script")) AddScriptCommand(app, exit_code);
-  if (wants("bugs")) AddBugsCommand(app, exit_code);
   if (wants("wal")) AddWalCommand(app, exit_code);
 }
 

@@ -96,7 +96,6 @@ ROOMS = {
     "harness/script": _RUN + ["harness/flags"],
     "harness/canary": _SEARCH,
     "harness/bench": _SEARCH,
-    "harness/bugs": _WORLD + ["harness/flags"],
     "harness/chaos/supervisor": [],
     "harness/chaos": ["raft/example/kv_server"],
     "ci/checks/compat": ["raft/example/kv_server"],
@@ -106,7 +105,7 @@ ROOMS = {
     "harness/interop": _STORED + _DURABLE + ["harness/flags"],
     "harness/raftproof_server": _ACTION + ["harness/backends/server", "harness/node_sim"],
     "harness/print_settings": _ACTION + ["harness/backends/node", "harness/backends/server"],
-    "harness/raftproof_tools": _TESTED + ["harness/subject", "harness/bugs", "harness/lin", "harness/wal"],
+    "harness/raftproof_tools": _TESTED + ["harness/subject", "harness/lin", "harness/wal"],
     "harness/raftproof_no_tools": ["harness/raftproof_tools"],
     "harness/raftproof": _TESTED + ["harness/backends/node", "harness/backends/subject", "harness/node_sim", "harness/view", "harness/flags/launcher", "harness/raftproof_tools"],
 }

@@ -53,15 +53,13 @@ def finds(program: pathlib.Path, function: str, error: str) -> bool:
 
 
 def main() -> None:
-    with tempfile.TemporaryDirectory() as folder:
-        try:
-            building.run("the tools", (ROOT / "ci/setup", "--fuzz"))
-            plan = relink.build_and_plan([LABEL], "fuzz-cluster")
-            program = relink.Relinker(plan, pathlib.Path(folder)).rebuild(
-                LABEL, {file: mutated(file, name) for file, name in FUNCTIONS.items()})
-        except building.Failed as error:
-            sys.exit(str(error))
-        passed = sum(finds(program, *case) for case in CASES)
+    try:
+        building.run("the tools", (ROOT / "ci/setup", "--fuzz"))
+        build = relink.Build([LABEL], "fuzz-cluster")
+        program = build.link({file: mutated(file, name) for file, name in FUNCTIONS.items()}, [LABEL])[LABEL]
+    except building.Failed as error:
+        sys.exit(str(error))
+    passed = sum(finds(program, *case) for case in CASES)
     print(f"{passed} passed, {len(CASES) - passed} failed")
     sys.exit(passed < len(CASES))
 

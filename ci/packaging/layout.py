@@ -22,6 +22,7 @@ WITHOUT_COMPLETION = {"raftproof_supervisor"}  # Only `raftproof chaos` starts i
 RUNTIME = (
     "harness/__init__.py", "harness/flags/launcher/launch.py",
     "harness/campaign/**/*", "harness/chaos/**/*", "harness/support/**/*",
+    "harness/mutation/*.py",
     "raft/example/kv_server/processes.py",
     "corpus/models/small/*", "corpus/models/large/*", "corpus/models/node/*",
     # The SARIF report quotes the invariants.

@@ -33,15 +33,15 @@ from ci.refreshing.search import cpu_seconds
 from ci.refreshing.traces import Traces
 from harness.campaign.build import SERVER_SIMULATION
 from harness.mutation import explore
-from harness.mutation.hunting import say
 from harness.mutation.mutant_programs import (
     LABEL,
-    MutantPrograms,
     NoReport,
     Raftproof,
+    raftproof_with,
 )
 from harness.mutation.planted_bugs import planted_bugs
 from harness.mutation.regression_traces import traces_in
+from harness.mutation.search import say
 from harness.support import building, children
 from harness.support.command_line import Parser
 from harness.support.paths import ROOT
@@ -56,8 +56,8 @@ def refresh_with_mutants(changes: Changes, traces: Traces) -> None:
     bugs, broken = planted_bugs(ROOT), handwritten.check_patches(changes)
     names = {trace: trace.stem for trace in [*traces.problems, *traces_in("minimize")]}
     names |= {model: explore.header(model, "bug") for model in explore.models_in("bugs")}
-    mutants = MutantPrograms(bugs[name] for name in sorted(
-        (bugs.keys() - broken) & set(names.values())))
+    mutants = raftproof_with([bugs[name] for name in sorted(
+        (bugs.keys() - broken) & set(names.values()))])
     for name, why in mutants.broken.items():
         changes.needs_repair(bugs[name].patch, why)
     step("checking traces and models on their mutants")

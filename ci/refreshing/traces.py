@@ -10,10 +10,14 @@ from collections.abc import Iterable
 
 from ci.refreshing.changes import OUT, Changes, name_of
 from ci.refreshing.search import Search
-from harness.mutation.hunting import expected_under, say
 from harness.mutation.mutant_programs import NoReport, Raftproof
 from harness.mutation.planted_bugs import PlantedBug
-from harness.mutation.regression_traces import is_inside, why_not_violated
+from harness.mutation.regression_traces import (
+    expected_under,
+    is_inside,
+    why_not_violated,
+)
+from harness.mutation.search import say
 from harness.support import stored_traces
 
 SEARCH_SECONDS = 60
@@ -42,7 +46,7 @@ class Traces:
                 changes.failures.append(f"{name_of(trace)}: {self.problems[trace]}")
 
     def refresh(self, trace: pathlib.Path, bug: PlantedBug, mutant: Raftproof) -> None:
-        invariant = expected_under(trace, bug)
+        invariant = expected_under(self.library, trace, bug)
         unproven = why_not_violated(mutant, trace, invariant)
         why = f"on its mutant {unproven}" if unproven else self.problems[trace]
         if not why:

@@ -86,14 +86,10 @@ class Slice:
             self.killed = True
         return False
 
-    def wait(self, watch=None):
-        """Waits for its end, and passes its last line to `watch` now and then.
-        An interrupt ends it. Returns a Ran."""
+    def wait(self):
+        """Waits for its end. An interrupt ends it. Returns a Ran."""
         try:
-            with open(self.folder / "errors", "rb") as errors:
-                self.killed = ran.wait(
-                    self.process, self.budget.seconds + LATE_SECONDS,
-                    lambda: watch and watch(ran.last_line(errors)))
+            self.killed = ran.wait(self.process, self.budget.seconds + LATE_SECONDS)
         finally:
             self.process.kill()
             self.process.wait()

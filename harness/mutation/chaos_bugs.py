@@ -16,11 +16,10 @@ import pathlib
 import re
 import subprocess
 import sys
-import tempfile
 import time
 
-from harness.mutation import relink
 from harness.mutation.planted_bugs import PlantedBug, planted_bugs
+from harness.mutation.relink import Build
 from harness.support import children
 from harness.support.building import Failed
 from harness.support.paths import ROOT
@@ -69,13 +68,12 @@ def parse():
     return options, [bugs[name] for name in names]
 
 
-def unmodified_build(folder: pathlib.Path) -> relink.Relinker:
+def unmodified_build() -> Build:
     subprocess.run([ROOT / "ci/setup", "--fuzz"], check=True)
     try:
-        plan = relink.build_and_plan([SERVER, CHECKER, "//harness:raftproof_supervisor"])
+        return Build([SERVER, CHECKER, "//harness:raftproof_supervisor"])
     except Failed as error:
         refuse(error)
-    return relink.Relinker(plan, folder)
 
 
 def chaos_command(server: str, checker: str, out: pathlib.Path, seed: int,
@@ -151,26 +149,24 @@ def main():
     children.interruptible()
     options, bugs = parse()
     missed = 0
-    with tempfile.TemporaryDirectory() as folder:
-        relinker = unmodified_build(pathlib.Path(folder))
-        checker = relinker.program(CHECKER)
-        for bug in bugs:
-            try:
-                server = relinker.rebuild(SERVER, bug.patched(ROOT))
-            except Failed as error:
-                fall, why = None, error
-            else:
-                search = supervise if options.server else hunt
-                fall = search(server, checker, bug, options)
-                why = f"not found in {options.seconds:g} s"
-            if not fall:
-                missed += 1
-                print(f"{bug.name}: {why}", flush=True)
-                continue
-            print(f"{bug.name}: found in {fall['seconds']} s: {fall['fell']}",
-                  flush=True)
-            if options.store:
-                store(bug.name, fall)
+    build = unmodified_build()
+    for bug in bugs:
+        try:
+            server = build.link(bug.patched(ROOT), [SERVER])[SERVER]
+        except Failed as error:
+            fall, why = None, error
+        else:
+            search = supervise if options.server else hunt
+            fall = search(server, build.program(CHECKER), bug, options)
+            why = f"not found in {options.seconds:g} s"
+        if not fall:
+            missed += 1
+            print(f"{bug.name}: {why}", flush=True)
+            continue
+        print(f"{bug.name}: found in {fall['seconds']} s: {fall['fell']}",
+              flush=True)
+        if options.store:
+            store(bug.name, fall)
     print(f"{len(bugs) - missed} passed, {missed} failed")
     sys.exit(1 if missed else 0)
 

@@ -27,8 +27,8 @@ import subprocess
 import sys
 
 from harness.campaign.engines.models import COMPLETE, UNDECIDED, VIOLATION, end_of
-from harness.mutation.mutant_programs import (LABEL, MutantPrograms, NoReport,
-                                              Raftproof)
+from harness.mutation.mutant_programs import (LABEL, NoReport, Raftproof,
+                                              raftproof_with)
 from harness.mutation.planted_bugs import planted_bugs
 from harness.support import building, children
 from harness.support.paths import CACHE, ROOT
@@ -129,7 +129,7 @@ def explore_bugs(models, options):
     """The same of planted bugs."""
     bugs = planted_bugs(ROOT)
     names = [header(model, "bug") for model in models]
-    mutants = MutantPrograms(bugs[name] for name in names if name in bugs)
+    mutants = raftproof_with([bugs[name] for name in names if name in bugs])
     for model, name in zip(models, names):
         if name not in mutants.programs:
             yield [f"{model}: {mutants.broken.get(name, f'unknown mutant {name}')}"]

@@ -1,370 +1,148 @@
-"""What ci/hunt makes of programs that find, miss, die, hang and refuse: small
-scripts stand for raftproof, and answer by their seed."""
+"""Runs ci/hunt and ci/compare in a copy of the checkout, with a stand-in for Bazel.
 
-import contextlib
-import fcntl
-import io
+hunt_test.py RAFTPROOF RAFTPROOF_WITH_A_MUTANT RAFTPROOF_THAT_CRASHES
+"""
+
+import json
+import os
 import pathlib
 import re
+import shutil
 import subprocess
+import sys
 import tempfile
-import types
-from unittest import mock
+import unittest
 
-from harness.mutation import engines, hunt, hunting, scoreboard
-from harness.mutation.engines import Budget
-from harness.mutation.planted_bugs import PlantedBug
-from harness.mutation.shared_build import Built
-from harness.support import locks, ran
-from harness.support.case_filter import cases_in
 from harness.support.paths import ROOT
-from harness.support.ran import call, ended
 
-# The start of every program.
-PRELUDE = r"""#!/usr/bin/env python3
-import json, os, sys
-words = sys.argv[1:]
-if words in (["--version"], ["explain", "--json"]):
-    print(json.dumps({"strategies": [{"name": "swarm"}, {"name": "pct"}],
-                      "program": {"stop_signal": "SIGTERM", "options": {"replay": ["--facts"]}}}))
-    sys.exit(0)
-"""
-# Takes --seed and --out as `raftproof run` does, and falls at seed 3; `replay`
-# shows the fall by a trace with the word "real" in it, or always.
-FINDER = r"""
-if words[0] == "replay":
-    assert "--json" in words
-    fails = {always} or {falls_at!r} and "real" in open(words[-1]).read()
-    print(json.dumps(
-        {{"violation": {{"invariant": "log_matching"}} if fails else None}}))
-    sys.exit(0)
-if words[0] == "minimize":
-    short = words[words.index("--out") + 1]
-    open(short, "w").write("real\nactions 1\n")
-    open(short.replace(".textproto", ".story.txt"), "w").write("It fell.")
-    print(json.dumps({{"actions": 1}}))
-    sys.exit(0)
-if "--seed" not in words:  # A check of the options.
-    sys.exit(0)
-print(*words, file=open(sys.argv[0] + ".log", "a"))
-seed = int(words[words.index("--seed") + 1])
-if "--guide" in words:
-    open(words[words.index("--guide") + 1], "w").write("{{}}")
-report = dict(runs=4, actions=900, violations=[], committed=0, milestones={{}},
-              could_reach={{}}, runs_outside_fault_model=0,
-              search=dict(verdict="passed", applied_actions=900, ineffective={{}},
-                          histories=0, undecided_histories=0),
-              discovery=dict(runs=0, seeds={{}}, settings=[]))
-if seed == {falls_at!r} or {falls_at!r} in words:
-    out = words[words.index("--out") + 1]
-    open(out + "/log_matching-3.textproto", "w").write(
-        "real\nactions 1\nactions 2\n")
-    report["violations"] = [dict(
-        signature="log_matching: differs", seed=seed, outside_fault_model=[], times=1,
-        evidence="", replays=True, trace="log_matching-3.textproto")]
-print("said on the way", file=sys.stderr)
-print(json.dumps(report))
-"""
-DIES = PRELUDE + """
-print("7 runs  21000 actions  9/s", file=sys.stderr)
-print("terminate called: no such entry", file=sys.stderr, flush=True)
-os.abort()
-"""
-REFUSES = PRELUDE + """
-print("raftproof run: --set: no such thing", file=sys.stderr)
-sys.exit(2)
-"""
-# Like raftproof, it refuses a --guide in a missing folder.
-CHECKS_GUIDE = PRELUDE + """
-if "--guide" in words and not os.path.isdir(
-        os.path.dirname(words[words.index("--guide") + 1])):
-    sys.exit(2)
-if "fatal" in words:
-    os.abort()
-"""
-STUBBORN = """#!/bin/sh
-trap '' TERM
-while :; do sleep 0.05; done
-"""
+LIBRARY, MUTANT, CRASHING = (pathlib.Path(path).resolve() for path in sys.argv[1:4])
+NAME, OTHER, INVARIANT = "votes_for_any_log", "commits_older_terms_by_counting", "elected_by_its_log"
+PATCH, TRACE = f"corpus/bugs/{NAME}.patch", f"corpus/traces/{NAME}.textproto"
+COPIED = ("ci/*", "ci/lib/*", "harness/**/*.py", "raft/core/election.cc", "raft/log/raft_log.cc",
+          "raft/base/version.h", "invariants/keys/*", PATCH, f"corpus/bugs/{OTHER}.patch")
+ACTIONS = [{"arguments": ["out/link", "-o", "bazel-bin/harness/raftproof"]},
+           {"arguments": ["out/compile", "-c", "raft/core/election.cc", "-o", "a.o", "-MF", "a.d"]}]
+SCRIPTS = {
+    "ci/setup": "",
+    "out/bazel": f"""case "$*" in
+  info*bazel-bin) echo "$PWD/bazel-bin" ;;
+  info*) pwd ;;
+  aquery*) echo '{json.dumps({"actions": ACTIONS})}'
+esac""",
+    "out/compile": "",
+    "out/link": '/bin/cp out/switched "$2"',
+    # It is the program $WITH if its switches match the pattern $WHEN.
+    "out/switched": f'echo "$*" >>"$CALLS"\ncase $RAFTPROOF_MUTANTS in $WHEN) exec "$WITH" "$@" ;; esac\n'
+                    f'exec "{LIBRARY}" "$@"',
+    "bazel-bin/harness/raftproof": f'exec "{LIBRARY}" "$@"'}
 
 
-class Fake:
-    """A folder with programs, and a hunt with the seeds 1, 1000000001 ..."""
+class Commands(unittest.TestCase):
+    def setUp(self):
+        self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for file in (file for pattern in COPIED for file in ROOT.glob(pattern) if file.is_file()):
+            shutil.copy(file, self.write(file.relative_to(ROOT), ""))
+        for name, script in SCRIPTS.items():
+            self.write(name, f"#!/bin/sh\n{script}\n").chmod(0o755)
+        (self.root / TRACE).parent.mkdir()
 
-    def __init__(self, folder, seeds=1):
-        self.folder = pathlib.Path(folder)
-        engines.OUT = self.folder / "cache"
-        hunting.TRACES = self.folder / "traces"
-        self.bug = types.SimpleNamespace(
-            name="bad", equivalent=None, run_options=lambda: [],
-            header={"invariant": "log_matching", "source": "nobody"})
-        options = types.SimpleNamespace(seeds=seeds, seconds=5, actions=None,
-                                        keep=False)
-        self.rows = {}
-        self.hunt = hunting.Hunt(options, [self.bug], self.show,
-                                 self.folder / "kept")
-        self.hunt.plain = self.built("plain", self.finder(falls_at=0))
+    def write(self, name, text):
+        (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+        (self.root / name).write_text(text)
+        return self.root / name
 
-    def show(self, bug, engine, row):
-        self.rows[engine] = row
+    def read(self, name):
+        return (self.root / name).read_text()
 
-    @staticmethod
-    def finder(falls_at, always=False):
-        return PRELUDE + FINDER.format(falls_at=falls_at, always=always)
+    def add_header(self, line):
+        self.write(PATCH, f"# {line}\n{self.read(PATCH)}")
 
-    def built(self, name, script):
-        program = self.folder / name
-        program.write_text(script)
-        program.chmod(0o755)
-        return Built(program=program, seconds=1, command=f"SWITCH={name} raftproof")
+    def call(self, command, code=0, when=f"*,{NAME},*", program=MUTANT):
+        done = subprocess.run(command.split(), cwd=self.root, check=False, text=True, env=os.environ | {
+            "PATH": f"{self.root}/out:{os.environ['PATH']}", "XDG_CACHE_HOME": str(self.root), "WHEN": when,
+            "WITH": str(program), "CALLS": str(self.write("calls", "")), "MUTANT_FAILURE": "abort",
+            "MUTANT_TERM": "3"}, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        self.assertEqual(done.returncode, code, done.stdout)
+        return done.stdout
 
-    def run(self, script, engine=engines.MIXED):
-        """Hunts with one engine. Returns its row, and what was said."""
-        with contextlib.redirect_stderr(io.StringIO()) as said:
-            self.hunt.bug(self.bug, self.built("bad", script), [engine])
-        return self.rows.get(engine), said.getvalue()
+    def searches(self):
+        """The kinds of slices that the last command has started."""
+        return {re.sub(r" --(seed|for|actions|transitions|runs|from-runs|out|guide) \S+", "", line)
+                for line in self.read("calls").splitlines() if re.match("(run|explore|rapidcheck) .*--for ", line)}
 
-    def kept(self):
-        return {str(file.relative_to(self.folder / "kept"))
-                for file in (self.folder / "kept").rglob("*")
-                if file.is_file()}
+    def test_a_find_is_saved_stored_and_kept_as_a_regression_trace(self):
+        self.assertIn("1 found within 60 s", self.call(f"ci/hunt {NAME} --store --keep --json out/a.json"))
+        self.assertEqual({file.name for file in (self.root / "out/hunt" / NAME).iterdir()},
+                         {f"mixed.{ending}" for ending in ("log", "textproto", "min.textproto", "min.story.txt")})
+        self.assertRegex(self.read(f"out/hunt/{NAME}/mixed.log"),
+                         rf"run --seed \d+ .*\n{INVARIANT}: .+\n.*RAFTPROOF_MUTANTS=,{NAME}, /")
+        row = json.loads(self.read("corpus/bugs/scoreboard.json"))["bugs"][NAME]["engines"]["mixed"]
+        self.assertEqual((row["found"], row["invariant"]), (1, INVARIANT))
+        self.assertTrue(0 < row["minimized"] < row["trace"] <= row["actions"], row)
+        self.assertEqual(json.loads(self.read("out/a.json"))["bugs"][NAME]["engines"]["mixed"]["runs"], row["runs"])
+        self.call(f"{LIBRARY} replay {TRACE}")
+        self.call(f"{MUTANT} replay {TRACE}", code=1)
+        self.assertIn("its stored trace is stale", self.call(f"ci/hunt {NAME} --actions 1", code=1, when="none"))
 
+    def test_a_miss_fails_and_reports_its_work(self):
+        self.assertRegex(self.call(f"ci/hunt {NAME} --actions 3k", code=1, when="none"),
+                         rf"(?s)mixed: not found after [1-9]\d* runs, \d{{4}} actions.*{NAME}: not found\n$")
 
-def with_fake(test):
-    def run():
-        with tempfile.TemporaryDirectory() as folder:
-            test(Fake(folder))
-    return run
+    def test_an_unscored_mutant_must_not_be_found(self):
+        self.add_header("unreachable: It is elsewhere.")
+        self.assertIn("1 out of the simulator's reach", self.call(f"ci/hunt {NAME} --actions 1", when="none"))
+        self.assertIn(f"marked unreachable, but detected by {INVARIANT}", self.call(f"ci/hunt {NAME}", code=1))
 
+    def test_a_mutant_that_is_not_built_is_an_error_and_no_miss(self):
+        self.assertIn("leaves the program unchanged", self.call(f"ci/hunt {OTHER}", code=1))
+        self.write("raft/core/election.cc", "\n")
+        self.assertRegex(self.call(f"ci/hunt {NAME}", code=1), r"does not apply: \(full log: .*\n  .*FAILED")
+        self.assertIn("FAILED", self.read(f"out/hunt/{NAME}/build.log"))
 
-@with_fake
-def test_a_miss_says_its_runs_and_actions(fake):
-    row, said = fake.run(fake.finder(falls_at=-1))
-    assert (row["found"], row["actions"]) == (0, None), row
-    assert (row["missed_runs"], row["missed_actions"]) == (4, 900), row
-    assert fake.hunt.wrong == ["bad: not found"], fake.hunt.wrong
-    assert fake.kept() == set()
+    def test_a_crash_is_a_find(self):
+        self.assertIn("mixed: found by no_panic", self.call(f"ci/hunt {NAME}", program=CRASHING))
+        self.assertRegex(self.read(f"out/hunt/{NAME}/mixed.log"), r"run --seed \d+ --runs 1")
 
+    def test_a_failure_or_a_refusal_without_the_mutant_is_no_find(self):
+        for program in MUTANT, CRASHING:
+            output = self.call(f"ci/hunt {NAME}", code=1, when="*", program=program)
+            self.assertIn("mixed: not found", output)
+            trace = re.search(r"also violated without the mutant: ci/raftproof (.*)", output)[1]
+            self.call(f"{program} {trace}", code=1)
+        self.add_header("run: --set nothing=1")
+        self.assertRegex(self.call(f"ci/hunt {NAME}", code=1), "(?s)without the mutant.*nothing.*mixed: not found")
 
-@with_fake
-def test_an_unscored_mutant_is_searched_only_if_it_changes_the_program(fake):
-    fake.bug.equivalent, fake.bug.category = "It is elsewhere.", "unreachable"
-    row, said = fake.run(fake.finder(falls_at=0))
-    assert row is None and "leaves the program unchanged" in said, said
-    assert not fake.hunt.wrong, fake.hunt.wrong
-    fake.run(fake.finder(falls_at=1))
-    assert fake.hunt.wrong == [
-        "bad: marked unreachable, but detected by log_matching"], fake.hunt.wrong
+    def test_an_engine_that_cannot_follow_the_options_is_left_out(self):
+        self.add_header("run: --set drive=disk --steps 900")
+        output = self.call(f"ci/hunt {NAME} --engines node,rapidcheck,pct")
+        for part in ("engine node: drive=disk", "engine rapidcheck: it does not take --steps", "pct: found"):
+            self.assertIn(part, output)
+        self.assertIn("choose from all, campaign, mixed, random", self.call(f"ci/hunt {NAME} --engines x", code=2))
 
+    def test_no_options_and_the_baseline_follow_the_default_campaign(self):
+        self.add_header("run: --set nodes=1")
+        limit = "--actions 60k --seed 1"
+        self.call(f"ci/campaign --program out/switched --store out/store --jobs 1 --for 9m --until-violation {limit}",
+                  when="none")
+        default = self.searches()
+        self.call(f"ci/hunt {NAME} --no-options {limit}", code=1, when="none")
+        self.assertEqual(self.searches(), default)
+        self.call(f"ci/compare --mutants {NAME} --engines mixed --trials 1 {limit}", when="none")
+        engines = [{re.match(r"\w+(.*--strategy \w+|.*drive=node|.*--guided)?", line)[0].split()[-1] for line in lines}
+                   for lines in (self.searches(), default)]
+        self.assertEqual(engines[0] - {"run"}, engines[1] - {"--guided"})
+        self.assertLess({"rapidcheck", "explore", "drive=node", "pct"}, engines[0])
+        self.assertNotIn("--guided", self.read("calls"))
+        self.assertRegex(self.read("calls"), "(?m)^rapidcheck .*--no-minimize")
 
-@with_fake
-def test_a_scored_mutant_that_changes_nothing_is_an_error_and_no_miss(fake):
-    row, _ = fake.run(fake.finder(falls_at=0))
-    assert row is None, row
-    assert "leaves the program unchanged" in fake.hunt.wrong[0], fake.hunt.wrong
-
-
-@with_fake
-def test_what_is_found_is_kept_with_its_seed_and_log(fake):
-    row, said = fake.run(fake.finder(falls_at=1))
-    assert (row["found"], row["actions"], row["minimized"]) == (1, 900, 1), row
-    assert not fake.hunt.wrong, fake.hunt.wrong
-    assert fake.kept() == {f"bad/mixed-1.{ending}" for ending in (
-        "textproto", "min.textproto", "min.story.txt", "log")}, fake.kept()
-    log = (fake.folder / "kept/bad/mixed-1.log").read_text()
-    assert "--seed 1" in log and "said on the way" in log, log
-    assert "log_matching violated, seed 1" in log, log
-
-
-@with_fake
-def test_what_falls_without_the_bug_too_is_no_find(fake):
-    fake.hunt.plain = fake.built("plain", fake.finder(0, always=True))
-    row, said = fake.run(fake.finder(falls_at=1))
-    assert (row["found"], row["missed_actions"]) == (0, 1800), row
-    assert "violated without the mutant" in fake.hunt.wrong[0], fake.hunt.wrong
-
-
-@with_fake
-def test_a_program_that_dies_is_a_find_of_its_own_kind(fake):
-    row, said = fake.run(DIES)
-    assert (row["found"], row["invariant"]) == (1, scoreboard.DIED), row
-    assert (row["runs"], row["actions"]) == (7, 21000), row
-    assert "killed by SIGABRT" in said and "no such entry" in said, said
-    log = (fake.folder / "kept/bad/mixed-1.log").read_text()
-    assert "SIGABRT" in log and "no such entry" in log, log
-    assert "with this mutant: SWITCH=bad raftproof" in log, log
-    assert "with this mutant: SWITCH=bad raftproof" in said, said
-    assert not fake.hunt.wrong, fake.hunt.wrong
-
-
-@with_fake
-def test_a_program_that_dies_without_the_bug_too_is_wrong(fake):
-    fake.hunt.plain = fake.built("plain", DIES + "# Differs from the mutant.\n")
-    row, said = fake.run(DIES)
-    assert row["found"] == 0, row
-    assert "crashes without the mutant" in fake.hunt.wrong[0], fake.hunt.wrong
-
-
-@with_fake
-def test_a_guided_crash_is_repeated_after_its_folder_is_gone(fake):
-    def problem(script, errors=""):
-        gone = fake.folder / "gone"
-        crashed = ran.Ran(["bad", "run", "--out", str(gone), "--guide",
-                           f"{gone}/guide.json"], errors=errors)
-        fake.hunt.plain = fake.built("plain", script)
-        return fake.hunt.dies_without(engines.Hunted(None, crashed))
-
-    engines.OUT.mkdir()
-    report = "raftproof: the run hangs\n  reproduce it: bad run --seed 5 --vary "
-    assert problem(CHECKS_GUIDE) is None
-    assert problem(CHECKS_GUIDE, report + "harmless") is None
-    assert "also crashes" in problem(CHECKS_GUIDE, report + "fatal")
-    assert "cannot repeat a crash" in problem(REFUSES)
-
-
-@with_fake
-def test_a_refusal_is_no_death(fake):
-    row, said = fake.run(REFUSES)
-    assert row["found"] == 0 and row["missed_actions"] is None, row
-    assert "no such thing" in fake.hunt.wrong[0], fake.hunt.wrong
-
-
-@with_fake
-def test_a_build_that_fails_is_said_with_its_first_error(fake):
-    with contextlib.redirect_stderr(io.StringIO()) as said:
-        fake.hunt.bug(fake.bug, Built(
-            complaint="build failed:\nx.cc:3:1: error: no ;\nmore"), [])
-    assert "bad: build failed: (full log: " in said.getvalue()
-    assert "x.cc:3:1: error: no ;" in said.getvalue(), said.getvalue()
-    assert fake.kept() == {"bad/build.log"}, fake.kept()
-    assert len(fake.hunt.wrong) == 1, fake.hunt.wrong
-
-
-@with_fake
-def test_a_program_that_does_not_end_is_killed(fake):
-    ran.POLITE_SECONDS = 0.2
-    done = call(fake.built("stubborn", STUBBORN).program, seconds=0.2)
-    assert done.hung and "was killed after" in ended(done), ended(done)
-
-
-@with_fake
-def test_long_work_is_watched(fake):
-    ran.WATCH_SECONDS = 0.1
-    lines = []
-    call(fake.built("slow", "#!/bin/sh\necho first\necho at work >&2\n"
-                    "sleep 1\n").program, seconds=5, watch=lines.append)
-    assert lines and lines[-1] == "at work", lines
-
-
-def test_the_score_separates_equivalent_from_unreachable_mutants():
-    bugs = [PlantedBug("x", None, {key: "why"})
-            for key in ("run", "equivalent", "unreachable", "unreachable")]
-    with contextlib.redirect_stdout(io.StringIO()) as printed:
-        hunt.show_unscored(bugs)
-    assert printed.getvalue() == (
-        "Not scored: 1 equivalent, 2 out of the simulator's reach.\n")
-
-
-@with_fake
-def test_the_engines_include_the_programs_strategies(fake):
-    assert engines.engines_of(fake.hunt.plain.program) == [
-        "mixed", "swarm", "pct", "node", "guided", "libfuzzer", "libfuzzer_plain"]
-
-
-@with_fake
-def test_no_options_starts_what_a_default_campaign_starts(fake):
-    def started():
-        log = fake.folder / "bad.log"
-        lines = log.read_text().splitlines()
-        log.unlink()
-        return {re.sub(r"--(seed|for|actions|runs|out|guide) \S+", "", line)
-                for line in lines if "--discovery" in line}
-
-    with mock.patch("sys.argv", ["ci/hunt", "--no-options"]):
-        options = hunt.parse_options()
-    hunt.choose_engines(options, [])
-    fake.hunt.options.seconds, fake.hunt.options.actions = 500, 18000
-    row, _ = fake.run(fake.finder(falls_at=-1), *options.engines)
-    assert (row["found"], row["missed_actions"]) == (0, 18000), row
-    hunted = started()
-    subprocess.run(
-        (ROOT / "ci/campaign", "--program", fake.folder / "bad", "--store",
-         fake.folder / "store", "--actions", "18000", "--for", "500s",
-         "--until-violation"), check=True, capture_output=True)
-    assert hunted == started() and len(hunted) == 4, hunted
-
-
-@with_fake
-def test_the_default_campaign_finds_what_one_of_its_engines_finds(fake):
-    fake.hunt.options.seconds = 500
-    for word, later in (("drive=node", False), ("pct", True)):
-        row, _ = fake.run(fake.finder(falls_at=word), engines.CAMPAIGN)
-        assert (row["invariant"], row["minimized"]) == ("log_matching", 1), row
-        assert (row["actions"] > 900) == later, row
-        assert word in (fake.folder / "kept/bad/campaign-1.log").read_text()
-    row, _ = fake.run(DIES, engines.CAMPAIGN)
-    assert row["invariant"] == scoreboard.DIED and not fake.hunt.wrong, row
-
-
-@with_fake
-def test_the_node_is_left_out_where_a_mutant_needs_another_drive(fake):
-    fake.bug.run_options = lambda: ["--set", "drive=4"]
-    row, said = fake.run(fake.finder(falls_at=1), engines.NODE)
-    assert row is None and "not running the engine node: drive=4" in said, said
-
-
-def test_a_budget_is_of_both_seconds_and_actions():
-    rest = Budget(60, 1000).without(scoreboard.Miss(1, 3, 400, 10))
-    assert (rest.seconds, rest.actions, rest.left()) == (50, 600, True)
-    assert not rest.without(scoreboard.Miss(1, 3, 700, 10)).left()
-    assert Budget(60).without(scoreboard.Miss(1, 3, 700, 10)).left()
-
-
-def test_each_mutant_is_built_into_the_programs_of_its_engines():
-    class Shared:
-        def __init__(self, label, config, _):
-            self.plain = f"{label} {config}"
-
-        def with_mutants(self, bugs):
-            return {bug.name: Built(f"{self.plain} {bug.name}") for bug in bugs}
-
-    chosen = {"a": ["mixed"], "b": ["pct", "libfuzzer"], "c": ["server"]}
-    search = types.SimpleNamespace(
-        options=types.SimpleNamespace(relink=False),
-        bugs=[types.SimpleNamespace(name=name, needs_servers=name == "c")
-              for name in chosen])
-    with mock.patch.object(hunt, "SharedBuild", Shared):
-        builds = hunt.build_all(search, chosen, Shared("core", "opt", None), None)
-    server = "//harness:raftproof_server opt"
-    assert builds == {
-        "a": (Built("core opt a"), Built("core opt")),
-        "b": (Built("core opt b", "//harness/fuzz:schedule_fuzz fuzz-cluster-fast b"),
-              Built("core opt")),
-        "c": (Built(f"{server} c"), Built(server))}, builds
-
-
-def test_who_waits_for_another_hunt_says_so():
-    class EndsTheOther(io.StringIO):
-        def flush(self):
-            other.close()
-
-    with tempfile.TemporaryDirectory() as folder:
-        cache = pathlib.Path(folder)
-        other = open(cache / "hunt.lock", "w")
-        fcntl.flock(other, fcntl.LOCK_EX)
-        with mock.patch.object(locks, "CACHE", cache), \
-                contextlib.redirect_stderr(EndsTheOther()) as said, \
-                locks.exclusive("hunt"):
-            assert other.closed
-        assert said.getvalue().startswith("waiting for another"), said
-
-
-def main():
-    tests = cases_in(globals())
-    for test in tests:
-        test()
-    print(f"{len(tests)} tests passed")
+    def test_a_comparison_gives_a_find_only_to_a_mutant_that_causes_it_alone(self):
+        command = f"ci/compare --mutants {OTHER},{NAME} --engines rapidcheck --trials 1 --actions 30k --seed 1"
+        output = self.call(command)
+        self.assertRegex(output, rf"{OTHER}: baseline 0, rapidcheck 0\n{NAME}: baseline 1 \(.*\), rapidcheck 1 ")
+        self.assertRegex(output, r"\nrapidcheck +1/2  \d\.\d\d +\d+\.\d\d +0\n")
+        self.assertRegex(self.call(command, when=f",{OTHER},{NAME},"), r"\nbaseline +0/2 .* 1\nrapidcheck +0/2 .* 1\n")
+        self.assertIn("also violated without the mutant", self.call(command, code=1, when="*"))
 
 
 if __name__ == "__main__":
-    main()
+    unittest.main(argv=sys.argv[:1])

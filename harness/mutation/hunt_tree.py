@@ -1,5 +1,5 @@
-"""A copy of the project for builds of other sources: the patched library of
-reference.py, and the older commit of ci/compare.
+"""A copy of the project for builds of the patched library of
+harness/interop/reference.py.
 
 The copy, its builds and the built programs are kept below
 $XDG_CACHE_HOME/raftproof (~/.cache/raftproof), so that only what a patch

@@ -1,17 +1,18 @@
-"""Builds raftproof for many mutants at once, from a build of the checkout."""
+"""Keeps programs with the mutants of corpus/bugs/, each behind a switch."""
 
 import dataclasses
 import hashlib
 import json
 import pathlib
+import shlex
 import shutil
-import tempfile
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from typing import Any
 
 from harness.campaign.build import SERVER_SIMULATION
-from harness.mutation import relink, switches
+from harness.mutation import switches
 from harness.mutation.planted_bugs import PlantedBug
+from harness.mutation.relink import Build
 from harness.support.building import Failed
 from harness.support.paths import ROOT
 from harness.support.ran import call, ended
@@ -46,68 +47,72 @@ class Raftproof:
 
 
 class MutantPrograms:
-    """Each mutant is either in `programs`, or with the reason in `broken`.
+    """Each mutant is either in `programs`, or with the reason in `broken`."""
 
-    `target` replaces raftproof, and `config` the default Bazel configuration.
-    Raises Failed if the unmodified program does not build.
-    """
-
-    def __init__(self, bugs: Iterable[PlantedBug], target: str = "",
-                 config: str = "") -> None:
+    def __init__(self) -> None:
         self.programs: dict[str, Raftproof] = {}
         self.broken: dict[str, str] = {}
-        by_label: dict[str, list[PlantedBug]] = {}
+
+    def add(self, build: Build, bugs: Iterable[PlantedBug]) -> "MutantPrograms":
+        """`build` has one target. Raises Failed for an error that no mutant explains."""
+        switched = {}
         for bug in bugs:
-            by_label.setdefault(target or label_for(bug), []).append(bug)
-        for label, group in by_label.items():
-            self._add(label, group, config)
+            try:
+                if switch := switches.switch_of(bug, ROOT):
+                    switched[bug.name] = switch
+                else:
+                    self.programs[bug.name] = Raftproof(with_own_program(build, bug), (bug.name,))
+            except Failed as error:
+                self.broken[bug.name] = str(error)
+        while switched:
+            texts = switches.rewritten(switched, ROOT)
+            try:
+                # A switch changes no declaration, so the harness needs no new build.
+                path = cached(build, texts, below="raft/")
+            except Failed as error:
+                if not (guilty := [name for name, switch in switched.items()
+                                   if switches.has_error(name, switch, texts, str(error))]):
+                    raise
+                for name in guilty:
+                    self.broken[name] = f"{name}.patch does not compile:\n{error}"
+                    del switched[name]
+            else:
+                self.programs |= {name: Raftproof(path, (name,)) for name in switched}
+                break
+        return self
 
-    def _add(self, label: str, bugs: list[PlantedBug], config: str) -> None:
-        self._label, folder = label, FOLDER / config / label.partition(":")[2]
-        with tempfile.TemporaryDirectory() as scratch:
-            self._relinker = relink.Relinker(relink.build_and_plan([label], config),
-                                             pathlib.Path(scratch))
-            self._cache = folder / digest(self._relinker.program(label).read_bytes())
-            if not self._cache.exists():
-                shutil.rmtree(folder, ignore_errors=True)
-                self._cache.mkdir(parents=True)
-            switched = {}
-            for bug in bugs:
-                try:
-                    if switch := switches.switch_of(bug, ROOT):
-                        switched[bug.name] = switch
-                    else:
-                        self.programs[bug.name] = Raftproof(self._build(bug.patched(ROOT)))
-                except Failed as error:
-                    self.broken[bug.name] = str(error)
-            self._add_switched(switched)
 
-    def _build(self, texts: dict[str, str], below: str = "") -> pathlib.Path:
-        kept = self._cache / digest(repr(sorted(texts.items())).encode())
-        if not kept.exists():
-            partial = kept.with_suffix(".partial")
-            shutil.move(self._relinker.rebuild(self._label, texts, below), partial)
-            partial.replace(kept)
-        return kept
+def raftproof_with(bugs: Sequence[PlantedBug]) -> MutantPrograms:
+    """Each mutant in raftproof or in the server simulation, in the default build. Raises Failed."""
+    mutants = MutantPrograms()
+    for label in sorted(set(map(label_for, bugs))):
+        mutants.add(Build([label]), (bug for bug in bugs if label_for(bug) == label))
+    return mutants
 
-    def _add_switched(self, switched: dict[str, switches.Switch]) -> None:
-        if not switched:
-            return
-        texts = switches.rewritten(switched, ROOT)
-        try:
-            # A switch changes no declaration, so the harness needs no new build.
-            path = self._build(texts, below="raft/")
-        except Failed as error:
-            guilty = [name for name, switch in switched.items()
-                      if switches.has_error(name, switch, texts, str(error))]
-            if not guilty:
-                raise
-            for name in guilty:
-                self.broken[name] = f"{name}.patch does not compile"
-                del switched[name]
-            self._add_switched(switched)
-        else:
-            self.programs |= {name: Raftproof(path, (name,)) for name in switched}
+
+def cached(build: Build, texts: dict[str, str], below: str = "") -> pathlib.Path:
+    label, = build.labels
+    folder = FOLDER / build.config / label.partition(":")[2]
+    kept = folder / digest(build.program(label).read_bytes()) / digest(repr(sorted(texts.items())).encode())
+    if not kept.parent.exists():
+        shutil.rmtree(folder, ignore_errors=True)
+        kept.parent.mkdir(parents=True)
+    if not kept.exists():
+        partial = kept.with_suffix(".partial")
+        shutil.move(build.link(texts, [label], below)[label], partial)
+        partial.replace(kept)
+    return kept
+
+
+def with_own_program(build: Build, bug: PlantedBug) -> pathlib.Path:
+    """A mutant that changes a declaration gets a program, and a script as its switch."""
+    mutant = cached(build, bug.patched(ROOT))
+    on, off = (shlex.quote(str(path)) for path in (mutant, build.program(*build.labels)))
+    script = mutant.with_name(bug.name)
+    script.write_text(f'#!/bin/sh\ncase ${switches.VARIABLE} in *,{bug.name},*) exec {on} "$@" ;; esac\n'
+                      f'exec {off} "$@"\n')
+    script.chmod(0o755)
+    return script
 
 
 def digest(data: bytes) -> str:

@@ -9,8 +9,9 @@ import pathlib
 import tempfile
 from collections.abc import Iterator, Sequence
 
-from harness.mutation import explore, relink, switches
+from harness.mutation import explore, switches
 from harness.mutation.planted_bugs import PlantedBug
+from harness.mutation.relink import Build
 from harness.mutation.threads import map_in_threads
 from harness.support.building import Failed
 from harness.support.paths import ROOT
@@ -68,27 +69,6 @@ def named_test(bug: PlantedBug) -> MutantTest:
     return MutantTest(bug.name, label, (argument,), failure=bug.header["reports"])
 
 
-def build(labels: Sequence[str], bugs: Sequence[PlantedBug],
-          folder: pathlib.Path) -> dict[str, pathlib.Path]:
-    """Returns each test's program with all these mutants. Raises Failed."""
-    switched = {}
-    for bug in bugs:
-        if not (switch := switches.switch_of(bug, ROOT)):
-            raise Failed(f"{bug.name} has a test, so it may change only function bodies")
-        switched[bug.name] = switch
-    relinker = relink.Relinker(relink.build_and_plan(labels), folder)
-    objects = relinker.recompile(switches.rewritten(switched, ROOT))
-    distinct = {relinker.program(label): label for label in labels}
-    linked = {plain: relinker.link_with(label, objects) for plain, label in distinct.items()}
-    programs = {}
-    for label in labels:
-        # A shared test program selects its cases by the path of its link.
-        link = programs[label] = folder / "links" / label.removeprefix("//").replace(":", "/")
-        link.parent.mkdir(parents=True, exist_ok=True)
-        link.symlink_to(linked[relinker.program(label)])
-    return programs
-
-
 def run(test: MutantTest, program: pathlib.Path) -> bool:
     with tempfile.TemporaryDirectory() as scratch:
         ran = call(program, *test.arguments, seconds=SECONDS_MAX, cwd=ROOT, environment={
@@ -110,9 +90,9 @@ def check(bugs: Sequence[PlantedBug]) -> int:
         print("ci/hunt: none of these mutants has a test")
         return 2
     print(f"building the mutants of {len(tests)} tests ...", flush=True)
-    with tempfile.TemporaryDirectory() as folder:
-        programs = build(sorted({test.label for test in tests}),
-                         [by_name[test.mutant] for test in tests], pathlib.Path(folder))
-        passed = sum(map_in_threads(lambda test: run(test, programs[test.label]), tests))
+    switched = switches.switches_of((by_name[test.mutant] for test in tests), ROOT)
+    build = Build(test.label for test in tests)
+    programs = build.link(switches.rewritten(switched, ROOT), build.labels)
+    passed = sum(map_in_threads(lambda test: run(test, programs[test.label]), tests))
     print(f"{passed} passed, {len(tests) - passed} failed")
     return int(passed < len(tests))

@@ -124,9 +124,9 @@ def read_header(text):
     return header
 
 
-def planted_bugs(root):
+def planted_bugs(root, folder="corpus/bugs"):
     """All of them, by name."""
-    patches = sorted((root / "corpus/bugs").glob("*.patch"))
+    patches = sorted((root / folder).glob("*.patch"))
     return {
         patch.stem: PlantedBug(patch.stem, patch.resolve(),
                                read_header(patch.read_text()))

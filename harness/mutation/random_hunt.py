@@ -13,14 +13,14 @@ from harness.campaign.engines import table, targets
 from harness.campaign.engines.strategies import MIXED, SERVER
 from harness.campaign.program import Program
 from harness.mutation import switches
-from harness.mutation.comparison.search import cpu_seconds
-from harness.mutation.hunting import KEPT, say
+from harness.mutation.relink import Build
 from harness.mutation.sampling import sample, stages, unit_tests
-from harness.mutation.sampling.programs import Build
+from harness.mutation.search import cpu_seconds, say
 from harness.support import library_sources, token_mutants
 from harness.support.building import Failed
 from harness.support.paths import ROOT
 
+KEPT = ROOT / "out/hunt/random"
 DEFAULT_PATHS = ["raft/core"]
 SECONDS = 30  # For each group, unless there is a limit on actions.
 SERVERS = f"{FOR_CAMPAIGNS}_server"
@@ -68,18 +68,18 @@ def patch_name(source: str, start: int | str, end: int | str) -> str:
 def forget_survivors(sources: Sequence[str]) -> None:
     """Removes the saved patches of these files, and keeps those of others."""
     for source in sources:
-        for patch in (KEPT / "random").glob(patch_name(source, "*", "*")):
+        for patch in KEPT.glob(patch_name(source, "*", "*")):
             patch.unlink()
 
 
 class Builds:
     """The unmodified programs of the selected engines, and of the sources' tests."""
 
-    def __init__(self, options: argparse.Namespace, sources: Sequence[str], folder: pathlib.Path) -> None:
-        self.simulators = Build((FOR_CAMPAIGNS, SERVERS), "opt", folder)
-        program = Program(self.simulators.relinker.program(FOR_CAMPAIGNS))
+    def __init__(self, options: argparse.Namespace, sources: Sequence[str]) -> None:
+        self.simulators = Build((FOR_CAMPAIGNS, SERVERS), "opt")
+        program = Program(self.simulators.program(FOR_CAMPAIGNS))
         self.rows = table.rows(program)
-        names = [table.ALL] if options.engines == MIXED else options.engines.split(",")
+        names = options.engines or [table.ALL]
         self.engines = table.expand(self.rows, [one for name in names for one in (
             table.offered(self.rows, program) if name == table.ALL else [name])])
         if afl := [name for name in self.engines if name.endswith("-afl")]:
@@ -87,13 +87,13 @@ class Builds:
         self.fuzzers: dict[str, Build] = {}
         for config, wanted in targets.by_config(name for name in self.engines if self.rows[name].label).items():
             self.fuzzers |= dict.fromkeys(wanted, Build(
-                (self.rows[name].label for name in wanted), config.removeprefix("--config="), folder))
+                (self.rows[name].label for name in wanted), config.removeprefix("--config=")))
         packages = {unit_tests.package_of(source): source for source in sources}
         self.test_labels = {package: unit_tests.tests_of(source) for package, source in packages.items()}
         # Also without their stage: only they compile the files that no engine links.
         self.properties = {name: self.rows[name].test_labels() for name in self.engines if self.rows[name].runs_tests}
-        self.tests = Build((label for each in (*self.test_labels.values(), *self.properties.values())
-                            for label in each), "", folder)
+        self.tests = Build(label for each in (*self.test_labels.values(), *self.properties.values())
+                           for label in each)
 
     def all(self) -> list[Build]:
         return [self.tests, self.simulators, *self.fuzzers.values()]
@@ -120,15 +120,15 @@ class Builds:
         fuzzers: dict[str, pathlib.Path] = {}
         for build in set(self.fuzzers.values()):
             names = [name for name in self.fuzzers if self.fuzzers[name] is build and name in reached]
-            linked = build.switched(texts, (self.rows[name].label for name in names))
+            linked = build.link(texts, (self.rows[name].label for name in names))
             fuzzers |= {name: linked[self.rows[name].label] for name in names}
         labels = set().union(*tests_of.values())
         properties = {label for each in self.properties.values() for label in each
                       if any(self.tests.has(label, path) for path in paths.values())}
-        tests = self.tests.switched(texts, labels | properties) if labels | properties else {}
+        tests = self.tests.link(texts, labels | properties) if labels | properties else {}
         return stages.Programs(
-            self.simulators.switched(texts, self.simulators.labels)[FOR_CAMPAIGNS], dict(sorted(fuzzers.items())),
-            unit_tests.TestSearch(tests, self.tests.relinker.plan.programs),
+            self.simulators.link(texts, self.simulators.labels)[FOR_CAMPAIGNS], dict(sorted(fuzzers.items())),
+            unit_tests.TestSearch(tests, self.tests.plan.programs),
             [name for name in self.engines if not self.rows[name].has_programs], engines_of, tests_of,
             {name: {label: tests[label] for label in each if label in properties}
              for name, each in self.properties.items() if name in reached})
@@ -150,7 +150,7 @@ def summary(results: Sequence[Result], skipped: int, seed: int) -> str:
 
 def keep_survivor(mutant: token_mutants.Mutant) -> str:
     """Returns the path of its patch."""
-    path = KEPT / "random" / patch_name(mutant.path, mutant.start, mutant.end)
+    path = KEPT / patch_name(mutant.path, mutant.start, mutant.end)
     path.parent.mkdir(parents=True, exist_ok=True)
     path.write_text(mutant.patch((ROOT / mutant.path).read_text()))
     return str(path)
@@ -164,7 +164,7 @@ def score(options: argparse.Namespace, drawn: sample.Sample, programs: stages.Pr
     staged, began, stage = stages.Stages(programs, drawn.switches), cpu_seconds(), ""
     try:
         for task, done in staged.run(
-                lambda: stages.Worker(programs, folder, options.seconds, options.actions or 0)):
+                lambda: stages.Worker(programs, folder, KEPT, options.seconds, options.actions)):
             if stage != (stage := task.stage):
                 say(f"{stage} ...")
             problems += done.problems
@@ -200,18 +200,15 @@ def run(options: argparse.Namespace, candidates: Sequence[token_mutants.Mutant])
     """Raises Failed or table.Unknown."""
     sources = sorted({mutant.path for mutant in candidates})
     say("building the unmodified programs and tests ...")
-    with tempfile.TemporaryDirectory() as scratch:
-        folder = pathlib.Path(scratch)
-        builds = Builds(options, sources, folder)
-        relinkers = [build.relinker for build in builds.all()]
-        built = {source for source in sources if any(source in one.units for one in relinkers)}
-        for source in sorted(set(sources) - built):
-            say(f"{source}: left out: in neither an engine nor a test")
-        say("building the mutants ...")
-        drawn = sample.Sample((mutant for mutant in candidates if mutant.path in built),
-                              options.random, relinkers)
-        if len(drawn.mutants) < options.random:
-            say(f"there are only {len(drawn.mutants)} mutants")
-        programs = builds.switched(drawn, with_tests=not options.no_tests)
-        forget_survivors(sources)
-        return score(options, drawn, programs, folder)
+    builds = Builds(options, sources)
+    built = {source for source in sources if any(source in one.units for one in builds.all())}
+    for source in sorted(set(sources) - built):
+        say(f"{source}: left out: in neither an engine nor a test")
+    say("building the mutants ...")
+    drawn = sample.Sample((mutant for mutant in candidates if mutant.path in built), options.random, builds.all())
+    if len(drawn.mutants) < options.random:
+        say(f"there are only {len(drawn.mutants)} mutants")
+    programs = builds.switched(drawn, with_tests=not options.no_tests)
+    forget_survivors(sources)
+    with tempfile.TemporaryDirectory() as folder:
+        return score(options, drawn, programs, pathlib.Path(folder))

@@ -1,6 +1,6 @@
-"""Tests the generator of random mutants, the relinker and `ci/hunt --random`.
+"""Tests the generator of random mutants, the builder and `ci/hunt --random`.
 
-The relinker works on a small project with a unity build, whose commands stand in
+The builder works on a small project with a unity build, whose commands stand in
 for those that Bazel reports.
 """
 
@@ -15,14 +15,10 @@ import tempfile
 import unittest
 from unittest import mock
 
-from harness.campaign.campaign import Plan
 from harness.mutation import mutant_tests, random_hunt, relink, switches
-from harness.mutation.mutant_programs import LABEL
+from harness.mutation.mutant_programs import LABEL, MutantPrograms
 from harness.mutation.planted_bugs import PlantedBug
 from harness.mutation.sampling import sample, stages, unit_tests
-from harness.mutation.sampling.engine_search import EngineSearch
-from harness.mutation.sampling.sifting import Failure, Sifted, sift
-from harness.mutation.shared_build import SharedBuild
 from harness.support import token_mutants
 from harness.support.building import Failed
 from harness.support.paths import ROOT
@@ -75,66 +71,14 @@ class TokenMutants(unittest.TestCase):
     def test_bad_usage_is_refused(self):
         for words, error in [(["--random", "3", "docs"], "no source file"),
                              (["--random", "0"], "must be a number"),
-                             (["--seed", "1"], "needs --random"),
+                             (["--floor", "1"], "needs --random"),
                              (["--no-tests"], "needs --random"),
                              (["--random", "3", "--same-as", __file__], "not a report"),
-                             (["--random", "3", "--store"], "works only with")]:
+                             (["--random", "3", "--store"], "does not work with --random")]:
             done = subprocess.run([ROOT / "ci/hunt", *words], text=True,
                                   capture_output=True, check=False)
             self.assertEqual(done.returncode, 2, words)
             self.assertIn(error, done.stderr)
-
-
-class Sifting(unittest.TestCase):
-    def sift(self, fails, replays=True):
-        """`fails` takes a set of mutants."""
-        def search(names, _):
-            self.searches += 1
-            return fails(set(names)) and Failure(
-                "engine", "why", lambda some: replays and fails(set(some)))
-
-        sifted, self.searches = Sifted(), 0
-        sift(list("abcdefgh"), search, 60, sifted)
-        return sifted
-
-    def test_each_failure_is_blamed_on_one_mutant_and_the_others_search_on(self):
-        self.assertEqual(set(self.sift(lambda on: bool(on & {"c", "h"})).detected), {"c", "h"})
-        self.assertEqual(self.searches, 3)
-
-    def test_a_failure_that_does_not_replay_is_searched_for_in_halves(self):
-        self.assertEqual(set(self.sift(lambda on: "f" in on, replays=False).detected), {"f"})
-
-    def test_a_failure_that_needs_two_mutants_detects_neither(self):
-        for pair in "ab", "ah", "fg":
-            sifted = self.sift(lambda on, pair=pair: set(pair) <= on or "d" in on)
-            self.assertEqual(set(sifted.detected), {"d"})
-
-    def test_a_failure_without_mutants_detects_none(self):
-        sifted = self.sift(lambda _: True)
-        self.assertEqual((sifted.detected, len(sifted.problems)), ({}, 1))
-
-
-# Its model checker crashes with the mutant m1. Exit code 9 stands for a search without an end.
-CRASHING_EXPLORER = """#!/bin/sh
-case "$RAFTPROOF_MUTANTS $*" in
-  *--help) echo "  --from-runs N" ;;
-  *--version | *explain*) echo '{"strategies": [{"name": "random"}], "program": {}}' ;;
-  *,m1,*) kill -ABRT $$ ;;
-  *" --for "*) exit 3 ;;
-  *) exit 9 ;;
-esac
-"""
-
-
-class ModelChecker(unittest.TestCase):
-    def test_a_crash_is_repeated_with_a_time_limit(self):
-        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.enterContext(mock.patch.dict(os.environ))
-        program = folder / "raftproof"
-        program.write_text(CRASHING_EXPLORER)
-        program.chmod(0o755)
-        failure, _ = EngineSearch(program, {}, folder).run(["m1", "m2"], ["explore"], Plan(60))
-        self.assertEqual([failure.repeats(names) for names in (["m1"], ["m2"], [])], [True, False, False])
 
 
 LIBRARY = """\
@@ -217,64 +161,50 @@ class SmallProject(unittest.TestCase):
                             ("random_hunt.ROOT", self.root),
                             ("sampling.sample.ROOT", self.root),
                             ("sampling.unit_tests.ROOT", self.root),
-                            ("random_hunt.KEPT", self.root / "kept"),
-                            ("engines.OUT", self.root / "out")]:
+                            ("random_hunt.KEPT", self.root / "kept")]:
             self.enterContext(mock.patch(f"harness.mutation.{name}", value))
         sample.sites_of.cache_clear()
-        self.relinker = relink.Relinker(relink.Plan(self.root, compiles, links),
-                                        self.root / "work")
+        self.enterContext(mock.patch.object(relink, "build_and_plan", return_value=relink.Plan(
+            self.root, compiles, links, self.root / "bazel-bin")))
+        self.build = relink.Build([LABEL, TEST])
 
     def command(self, *words):
         command = relink.Command([tool("clang++"), *words], dict(os.environ))
         subprocess.run(command.words, cwd=self.root, check=True)
         return command
 
-    def built(self, *changes):
-        """Each change is a name, the old and the new text, and optionally a file."""
-        def bug(name, old, new, file="lib/a.cc"):
-            at, patch = LIBRARY.index(old), self.root / f"{name}.patch"
-            patch.write_text(Mutant(file, at, at + len(old), new).patch(LIBRARY))
-            return PlantedBug(name, patch, {})
+    def bug(self, name, old, new, **header):
+        at, patch = LIBRARY.index(old), self.root / f"{name}.patch"
+        patch.write_text(Mutant("lib/a.cc", at, at + len(old), new).patch(LIBRARY))
+        return PlantedBug(name, patch, header)
 
-        with mock.patch.object(relink, "build_and_plan", return_value=self.relinker.plan):
-            return SharedBuild(LABEL, "opt", self.root / "work").with_mutants(
-                [bug(*change) for change in changes])
+    def codes(self, mutants, *words):
+        """Of each program, with its mutant switched on and off."""
+        return [[subprocess.call([one.path, *words], env=switches.environment(names), stdout=subprocess.DEVNULL)
+                 for names in (one.mutants, ())] for one in mutants.programs.values()]
 
     def test_a_patch_reaches_the_callers_in_its_unit(self):
-        built = self.built(("switched", "==", "!="),
-                           ("relinked", "bool Simulated(int n) { return n ==",
-                            "int unused;\nbool Simulated(int n) { return n !="))
+        head = "bool Simulated(int n) { return n "
+        mutants = MutantPrograms().add(relink.Build([LABEL], "opt"), [
+            self.bug("switched", "==", "!="), self.bug("relinked", head + "==", f"int unused;\n{head}!=")])
         # Other() returns 0 and the mutant accepts that, unless the original
-        # Simulated is still inlined in Other.
-        for one in built.values():
-            self.assertEqual(one.complaint, "")
-            self.assertEqual(subprocess.call([one.program], stdout=subprocess.DEVNULL), 0)
+        # Simulated is still inlined in Other. With an argument, it calls Simulated(1) too.
+        self.assertEqual((self.codes(mutants), self.codes(mutants, "run")), ([[0, 0]] * 2, [[1, 0]] * 2))
         self.assertEqual((self.root / "lib/a.cc").read_text(), LIBRARY)
-        self.assertEqual(len(list(self.root.glob("mutants*/opt/raftproof/*/*"))), 2)
 
-    def test_a_shared_build_runs_each_mutant_alone(self):
-        fails, passes, broken, elsewhere = self.built(
-            ("fails", "n == 1", "false"), ("passes", "n > 9", "n > 8"),
-            ("broken", "n != 2", "m"), ("elsewhere", "9", "8", "lib/other.cc")).values()
-        self.assertEqual([subprocess.call([one.program, "run"], stdout=subprocess.DEVNULL)
-                          for one in (fails, passes, elsewhere)], [1, 0, 0])
-        self.assertEqual([subprocess.call(f"{one.command} run", shell=True, stdout=subprocess.DEVNULL)
-                          for one in (fails, passes)], [1, 0])
-        self.assertEqual(broken.complaint, "broken.patch does not compile")
-        self.assertEqual(elsewhere.program, self.relinker.program(LABEL))
+    def test_switched_mutants_share_a_program_and_each_runs_alone(self):
+        mutants = MutantPrograms().add(relink.Build([LABEL], "opt"), [
+            self.bug("fails", "n == 1", "false"), self.bug("passes", "n > 9", "n > 8"),
+            self.bug("broken", "n != 2", "m")])
+        self.assertEqual(self.codes(mutants, "run"), [[1, 0], [0, 0]])
+        self.assertRegex(mutants.broken["broken"], "(?s)^broken.patch does not compile.*undeclared identifier")
         self.assertEqual(len(list(self.root.glob("mutants*/opt/raftproof/*/*"))), 1)
 
     def test_a_named_test_must_fail_on_its_own_mutant_with_its_text(self):
-        def bug(name, old, new, reports):
-            at, patch = LIBRARY.index(old), self.root / f"{name}.patch"
-            patch.write_text(Mutant("lib/a.cc", at, at + len(old), new).patch(LIBRARY))
-            return PlantedBug(name, patch, {"test": TEST, "reports": reports})
-
-        with (mock.patch.object(relink, "build_and_plan", return_value=self.relinker.plan),
-              contextlib.redirect_stdout(io.StringIO()) as printed):
-            code = mutant_tests.check([bug("caught", "!=", "==", "tested"),
-                                       bug("survives", "> 9", "> 8", "tested"),
-                                       bug("differs", "!=", "<=", "other")])
+        with contextlib.redirect_stdout(io.StringIO()) as printed:
+            code = mutant_tests.check([self.bug("caught", "!=", "==", test=TEST, reports="tested"),
+                                       self.bug("survives", "> 9", "> 8", test=TEST, reports="tested"),
+                                       self.bug("differs", "!=", "<=", test=TEST, reports="other")])
         self.assertEqual(code, 1)
         for part in ("on survives: it passes", "on differs: it does not report 'other'",
                      "1 passed, 2 failed"):
@@ -286,14 +216,13 @@ class SmallProject(unittest.TestCase):
 
     def score(self, count, *mutants, always=(), floor=0):
         """Returns the exit code, the report and the output."""
-        drawn = sample.Sample(mutants, count, [self.relinker])
+        drawn = sample.Sample(mutants, count, [self.build])
         texts = switches.rewritten(drawn.switches, self.root)
         for old, new in always:
             texts["lib/a.cc"] = texts["lib/a.cc"].replace(old, new)
-        changes = self.relinker.recompile(texts)
+        linked = self.build.link(texts, [LABEL, TEST])
         programs = stages.Programs(
-            self.relinker.link_with(LABEL, changes), {}, unit_tests.TestSearch(
-                {TEST: self.relinker.link_with(TEST, changes)}, self.root / "bazel-bin"),
+            linked[LABEL], {}, unit_tests.TestSearch(linked, self.root / "bazel-bin"),
             ["random"], dict.fromkeys(drawn.mutants, ["random", "mixed"]),
             dict.fromkeys(drawn.mutants, [TEST]))
         options = argparse.Namespace(seed=5, seconds=60, actions=1, json=self.root / "report.json",
@@ -328,18 +257,17 @@ class SmallProject(unittest.TestCase):
     def test_a_unit_that_does_not_compile_is_an_error_and_skips_no_mutant(self):
         (self.root / "lib/b.cc").write_text("broken")
         with self.assertRaisesRegex(Failed, "b.cc"):
-            sample.Sample([self.at(1, ">")], 1, [self.relinker])
+            sample.Sample([self.at(1, ">")], 1, [self.build])
 
-    def test_the_compiler_wrapper_checks_the_syntax_of_cold_code(self):
+    def test_the_compiler_wrapper_checks_the_syntax_of_code_with_local_templates(self):
         text, wrapper = (ROOT / "ci/bazel/compiler.sh").read_text(), self.root / "compiler.sh"
-        for name, value in {"compiler": tool("clang++"), "favors_build_time": "1", "nm": "false",
-                            "objcopy": "false", "local_templates_at": "-O0"}.items():
+        for name, value in {"compiler": tool("clang++"), "nm": "false", "objcopy": "false"}.items():
             text = text.replace(f"%{{{name}}}", value)
         wrapper.write_text(text)
         wrapper.chmod(0o755)
-        unit = self.relinker.units["lib/a.cc"]
-        unit.words[:1] = [str(wrapper), "-DRAFTPROOF_COLD"]
-        drawn = sample.Sample([self.at(1, ">")], 1, [self.relinker])
+        unit = self.build.units["lib/a.cc"]
+        unit.words[:1] = [str(wrapper), "-DRAFTPROOF_KEEP_TEMPLATES_LOCAL"]
+        drawn = sample.Sample([self.at(1, ">")], 1, [self.build])
         self.assertEqual((len(drawn.mutants), drawn.skipped), (1, 0))
 
     def test_an_earlier_report_selects_the_same_mutants_in_a_changed_file(self):

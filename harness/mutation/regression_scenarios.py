@@ -25,7 +25,7 @@ def problems_by_test(bugs: Sequence[PlantedBug]) -> dict[str, str]:
               if (name := bug.name.title().replace("_", "")) in listed}
     if not tests:
         return {}
-    mutants, problems = MutantPrograms(tests.values(), LABEL), {}
+    mutants, problems = MutantPrograms().add(relink.Build([LABEL]), tests.values()), {}
     for test, bug in tests.items():
         problems[test] = mutants.broken.get(bug.name, "")
         if program := mutants.programs.get(bug.name):

@@ -3,8 +3,7 @@
 import pathlib
 from collections.abc import Sequence
 
-from harness.mutation.hunting import expected_under
-from harness.mutation.mutant_programs import MutantPrograms, NoReport, Raftproof
+from harness.mutation.mutant_programs import NoReport, Raftproof, raftproof_with
 from harness.mutation.planted_bugs import PlantedBug
 from harness.mutation.regression_scenarios import problems_by_test
 from harness.support import stored_traces
@@ -26,7 +25,12 @@ def is_inside(trace: pathlib.Path) -> bool:
 def problems_on_library(library: Raftproof, trace: pathlib.Path) -> list[str]:
     """Raises NoReport."""
     report = library.report("replay", "--ignore-fingerprints", trace)
-    return list(stored_traces.problems(trace.read_text(), report, is_inside(trace)))
+    return list(stored_traces.flaws(report, is_inside(trace)))
+
+
+def expected_under(program: Raftproof, trace: pathlib.Path, bug: PlantedBug) -> str:
+    """The invariant that a mutant's stored trace must violate."""
+    return str(stored_traces.facts(program.path, trace)["invariant"] or bug.header["invariant"])
 
 
 def why_not_violated(program: Raftproof, trace: pathlib.Path, invariant: str) -> str | None:
@@ -50,10 +54,10 @@ def check_on_mutants(bugs: Sequence[PlantedBug]) -> int:
         print("ci/hunt: none of these mutants has a trace")
         return 2
     print(f"building the mutants of {len(pairs)} traces ...", flush=True)
-    mutants, failed = MutantPrograms(pairs.values()), 0
+    mutants, failed = raftproof_with(list(pairs.values())), 0
     for trace, bug in pairs.items():
         if why := mutants.broken.get(bug.name) or why_not_violated(
-                mutants.programs[bug.name], trace, expected_under(trace, bug)):
+                program := mutants.programs[bug.name], trace, expected_under(program, trace, bug)):
             print(f"failed: {trace.relative_to(ROOT)} on its mutant: {why}")
             failed += 1
     scenarios = problems_by_test(bugs)

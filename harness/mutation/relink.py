@@ -1,8 +1,8 @@
-"""Builds a mutant by compiling only its source files and linking again.
+"""Builds mutants by compiling only their source files and linking again.
 
 Bazel builds the unmodified programs once, and reports its compile and link
-commands. Each mutant then repeats some of those commands outside Bazel, and
-leaves the checkout unchanged.
+commands. `Build` repeats some of those commands outside Bazel, and leaves the
+checkout unchanged.
 """
 
 import dataclasses
@@ -10,12 +10,13 @@ import functools
 import json
 import pathlib
 import re
+import shutil
 import subprocess
 import tempfile
-from collections.abc import Sequence
+import weakref
+from collections.abc import Iterable, Sequence
 from typing import Any
 
-from harness.mutation.planted_bugs import PlantedBug
 from harness.mutation.threads import map_in_threads
 from harness.support import children
 from harness.support.building import Failed
@@ -41,8 +42,7 @@ class Plan:
     root: pathlib.Path
     compiles: list[Command]
     links: list[Command]
-    # Bazel points this link at the configuration that it has built last.
-    programs: pathlib.Path = dataclasses.field(default_factory=lambda: (ROOT / "bazel-bin").resolve())
+    programs: pathlib.Path  # The configuration's bazel-bin.
 
 
 def bazel(*words: str) -> str:
@@ -66,8 +66,7 @@ def command_of(action: dict[str, Any]) -> Command:
          for pair in action.get("environmentVariables", [])})
 
 
-def build_and_plan(labels: Sequence[str], config: str = "") -> Plan:
-    """Builds the targets in the Bazel configuration `config`, or the default one."""
+def build_and_plan(labels: Sequence[str], config: str) -> Plan:
     options = [f"--config={config}"] if config else []
     bazel("build", *options, *labels)
     actions = json.loads(bazel(
@@ -78,7 +77,8 @@ def build_and_plan(labels: Sequence[str], config: str = "") -> Plan:
                 if "-o" in command.words]
     return Plan(pathlib.Path(bazel("info", "execution_root").strip()),
                 [command for command in commands if "-c" in command.words],
-                [command for command in commands if "-c" not in command.words])
+                [command for command in commands if "-c" not in command.words],
+                pathlib.Path(bazel("info", *options, "bazel-bin").strip()))
 
 
 @functools.cache
@@ -88,78 +88,57 @@ def files_read(source: str) -> frozenset[str]:
     return frozenset({source}).union(*map(files_read, INCLUDE.findall(text)))
 
 
-class Relinker:
-    """Keeps its files in `folder`, which must exist and be absolute."""
+class Build:
+    """Targets in the Bazel configuration `config`, or in the default one.
 
-    def __init__(self, plan: Plan, folder: pathlib.Path) -> None:
-        self.plan = plan
-        self.folder = folder
+    Its files last as long as the object. All methods raise Failed.
+    """
+
+    def __init__(self, labels: Iterable[str], config: str = "") -> None:
+        self.labels, self.config = sorted(set(labels)), config
+        self.plan = build_and_plan(self.labels, config)
+        self.folder = pathlib.Path(tempfile.mkdtemp())
+        weakref.finalize(self, shutil.rmtree, self.folder, ignore_errors=True)
+        # Bazel's next build removes the links to the toolchains that it does not use.
+        self._root = self.folder / "root"
+        (self._root / "external").mkdir(parents=True)
+        for entry in (*self.plan.root.iterdir(), *self.plan.root.glob("external/*")):
+            if (link := self._root / entry.relative_to(self.plan.root)).name != "external":
+                link.symlink_to(entry.resolve())
         self.units: dict[str, Command] = {}  # By each source file that it compiles.
-        for command in plan.compiles:
+        for command in self.plan.compiles:
             source = command.value_of("-c")
-            members = (INCLUDED.findall((plan.root / source).read_text())
+            members = (INCLUDED.findall((self._root / source).read_text())
                        if UNIT.search(source) else [source])
             self.units.update(dict.fromkeys(members, command))
+        self._links = {label: self._link_command(label) for label in self.labels}
 
     def program(self, label: str) -> pathlib.Path:
         """The unmodified program. A test's may be shared with other tests."""
-        package, _, name = label.removeprefix("//").partition(":")
-        return (self.plan.programs / package / name).resolve()
+        return (self.plan.programs / path_of(label)).resolve()
 
-    def link_command(self, label: str) -> Command:
-        program = self.program(label)
-        for command in self.plan.links:
-            output = command.value_of("-o")
-            if (output.endswith("/" + program.name)
-                    and (self.plan.root / output).resolve() == program):
-                return command
-        raise Failed(f"Bazel reported no link command for {label}")
+    def has(self, label: str, source: str) -> bool:
+        """Whether the linker gets this source file for that program."""
+        return source in self.units and self.units[source].value_of("-o") in self._links[label].words
 
-    def is_linked(self, source: str, label: str) -> bool:
-        return (source in self.units and self.units[source].value_of("-o")
-                in self.link_command(label).words)
+    def link(self, texts: dict[str, str], labels: Iterable[str], below: str = "") -> dict[str, pathlib.Path]:
+        """Returns these programs with `texts` in place of their files, as `compile` does."""
+        objects, folder = self.compile(texts, below), pathlib.Path(tempfile.mkdtemp(dir=self.folder))
+        linked: dict[pathlib.Path, pathlib.Path] = {}
+        programs = {label: folder / path_of(label) for label in labels}
+        for label, program in programs.items():
+            program.parent.mkdir(parents=True, exist_ok=True)
+            # A shared test program selects its cases by the path that it is run as.
+            if (first := linked.setdefault(self.program(label), program)) != program:
+                program.symlink_to(first)
+            else:
+                self._run(self._links[label], objects | {self._links[label].value_of("-o"): [str(program)]})
+        return programs
 
-    def is_affected_by(self, bug: PlantedBug) -> bool:
-        """False if the mutant changes only source files that are not compiled."""
-        return any(not file.endswith(".cc") or file in self.units for file in bug.files())
-
-    def run(self, command: Command, changes: dict[str, list[str]]) -> None:
-        words = [new for word in command.words
-                 for new in changes.get(word, [word])]
-        done = children.run(words, cwd=self.plan.root, env=command.environment,
-                            text=True, stdout=subprocess.PIPE,
-                            stderr=subprocess.STDOUT)
-        if done.returncode:
-            raise Failed(f"build failed:\n{done.stdout}")
-
-    def compile_to(self, command: Command, output: pathlib.Path, *first: str) -> None:
-        """`first` is the source, with options that precede the command's own."""
-        output.parent.mkdir(parents=True, exist_ok=True)
-        self.run(command, {
-            command.words[0]: [command.words[0], "-w", *first],
-            command.value_of("-c"): [],
-            command.value_of("-o"): [str(output)],
-            command.value_of("-MF"): [str(output.with_suffix(".d"))]})
-
-    def link_with(self, label: str, changes: dict[str, list[str]]) -> pathlib.Path:
-        command = self.link_command(label)
-        program = self.folder / "programs" / command.value_of("-o")
-        program.parent.mkdir(parents=True, exist_ok=True)
-        program.unlink(missing_ok=True)
-        self.run(command, changes | {command.value_of("-o"): [str(program)]})
-        return program
-
-    def rebuild(self, label: str, texts: dict[str, str], below: str = "") -> pathlib.Path:
-        """Links a program with `texts` in place of their files, headers too."""
-        return self.link_with(label, self.recompile(texts, below))
-
-    def recompile(self, texts: dict[str, str], below: str = "",
-                  options: Sequence[str] = ()) -> dict[str, list[str]]:
-        """Returns the changes for link_with.
-
-        It compiles each unit again that has such a file, or that includes one
-        from a source whose path starts with `below`.
-        """
+    def compile(self, texts: dict[str, str], below: str = "",
+                options: Sequence[str] = ()) -> dict[str, list[str]]:
+        """Compiles each unit that has a file of `texts`, or that includes one from a source
+        whose path starts with `below`. Returns the new object files by the old ones."""
         tree = pathlib.Path(tempfile.mkdtemp(dir=self.folder))
         for file, text in texts.items():
             (tree / file).parent.mkdir(parents=True, exist_ok=True)
@@ -168,10 +147,33 @@ class Relinker:
                  if source in texts
                  or source.startswith(below) and files_read(source) & texts.keys()}
 
-        def compile_unit(output: str) -> list[str]:
-            source = units[output].value_of("-c")
-            self.compile_to(units[output], tree / output, *options, "-iquote", str(tree),
-                            str(tree / source) if source in texts else source)
-            return [str(tree / output)]
+        def compile_unit(old: str) -> list[str]:
+            command, new = units[old], tree / old
+            compiler, source = command.words[0], command.value_of("-c")
+            new.parent.mkdir(parents=True, exist_ok=True)
+            self._run(command, {
+                compiler: [compiler, "-w", *options, "-iquote", str(tree),
+                           str(tree / source) if source in texts else source],
+                source: [], old: [str(new)], command.value_of("-MF"): [str(new.with_suffix(".d"))]})
+            return [str(new)]
 
         return dict(zip(units, map_in_threads(compile_unit, units)))
+
+    def _link_command(self, label: str) -> Command:
+        program = self.program(label)
+        for command in self.plan.links:
+            output = command.value_of("-o")
+            if output.endswith("/" + program.name) and (self._root / output).resolve() == program:
+                return command
+        raise Failed(f"Bazel reported no link command for {label}")
+
+    def _run(self, command: Command, changes: dict[str, list[str]]) -> None:
+        words = [new for word in command.words for new in changes.get(word, [word])]
+        done = children.run(words, cwd=self._root, env=command.environment,
+                            text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        if done.returncode:
+            raise Failed(f"build failed:\n{done.stdout}")
+
+
+def path_of(label: str) -> str:
+    return label.removeprefix("//").replace(":", "/")

@@ -10,23 +10,29 @@ failed, 2 bad usage or a failed build.
 """
 
 import argparse
-import json
 import pathlib
 import shlex
 import subprocess
 import sys
 import tempfile
 from collections.abc import Sequence
-from typing import Any
 
-from harness.mutation.mutant_programs import LABEL
-from harness.mutation.planted_bugs import PlantedBug, planted_bugs
-from harness.mutation.shared_build import Built, SharedBuild
-from harness.support import children, units
+from harness.campaign.campaign import Plan
+from harness.campaign.engines.strategies import MIXED
+from harness.campaign.store import Refused
+from harness.campaign.subject import SubjectProgram
+from harness.mutation.contenders import engines_of
+from harness.mutation.mutant_programs import LABEL, MutantPrograms
+from harness.mutation.planted_bugs import planted_bugs
+from harness.mutation.relink import Build
+from harness.mutation.search import CampaignSearch
+from harness.mutation.sifting import Sieve, sift
+from harness.support import building, children, units
 from harness.support.building import Failed
 from harness.support.paths import ROOT
-from harness.support.stored_traces import stripped
 
+DAY = 86400  # Only actions limit a search.
+OUT = ROOT / "out/subject_control"
 ADAPTER = "//harness/subject/adapters/raftproof:adapter"
 # A mutant is a safety mutant if its patch expects one of these.
 SAFETY = {
@@ -39,66 +45,6 @@ SAFETY = {
     "persists_before_sending", "reads_are_fresh", "state_machine_safety",
     "state_machines_agree", "term_never_retreats",
 }
-
-
-class Harness:
-    def __init__(self, program: pathlib.Path, seed: int) -> None:
-        self.program = program
-        self.seed = seed
-
-    def call(self, adapter: pathlib.Path, *words: object) -> dict[str, Any]:
-        done = children.run(
-            [self.program, *map(str, words), "--json", "--subject",
-             shlex.quote(str(adapter))], text=True, stdout=subprocess.PIPE)
-        if done.returncode not in (0, 1):
-            raise Failed(f"raftproof {words[0]} exited with {done.returncode}")
-        report: dict[str, Any] = json.loads(done.stdout)
-        return report
-
-    def search(self, adapter: pathlib.Path, actions: int, out: pathlib.Path,
-               *options: str) -> dict[str, Any]:
-        return self.call(adapter, "run", "--until-violation", "--no-minimize",
-                         "--seed", self.seed, "--actions", actions, "--out", out,
-                         *options)
-
-
-def control(harness: Harness, adapter: pathlib.Path, actions: int) -> bool:
-    report = harness.search(adapter, actions, ROOT / "out/subject_control")
-    for violation in report["violations"]:
-        print(f"the unmodified library violates {violation['invariant']}: "
-              f"{violation['trace']}")
-    print(f"control: {report['actions']} actions, "
-          f"{len(report['violations'])} violations", flush=True)
-    return not report["violations"] and report["actions"] >= actions
-
-
-def safety_mutants(adapter: SharedBuild) -> list[PlantedBug]:
-    """Those that change only source files of the adapter."""
-    return [bug for bug in planted_bugs(ROOT).values()
-            if bug.header["invariant"] in SAFETY and not bug.equivalent
-            and all(adapter.relinker.is_linked(source, ADAPTER)
-                    for source in bug.files())]
-
-
-def detect(harness: Harness, adapter: SharedBuild, name: str, built: Built,
-           actions: int) -> bool:
-    if not built.program:
-        raise Failed(f"{name}: {built.complaint}")
-    out = adapter.relinker.folder / "out" / name
-    report = harness.search(built.program, actions, out, "--jobs", "1",
-                            "--ignore", "progress")
-    if not report["violations"]:
-        print(f"{name}: missed in {report['actions']} actions", flush=True)
-        return False
-    found = report["violations"][0]
-    trace = out / "actions.textproto"
-    trace.write_text(stripped(pathlib.Path(found["trace"]).read_text()))
-    if harness.call(adapter.plain, "replay", trace)["violation"]:
-        raise Failed(f"{found['invariant']} is also violated without the mutant "
-                     f"{name}, with seed {found['seed']}")
-    print(f"{name}: {found['invariant']} after {found['actions']} actions",
-          flush=True)
-    return True
 
 
 def parse(arguments: Sequence[str] | None = None) -> argparse.Namespace:
@@ -118,14 +64,30 @@ def parse(arguments: Sequence[str] | None = None) -> argparse.Namespace:
 
 
 def check(options: argparse.Namespace, folder: pathlib.Path) -> list[bool]:
-    harness = Harness(SharedBuild(LABEL, "", folder).plain, options.seed)
-    adapter = SharedBuild(ADAPTER, "", folder)
-    silent = control(harness, adapter.plain, options.actions)
-    bugs = adapter.with_mutants(safety_mutants(adapter))
-    found = sum(detect(harness, adapter, name, built, options.mutant_actions)
-                for name, built in bugs.items())
-    print(f"mutants: {found} of {len(bugs)} detected, {options.at_least} required")
-    return [silent, found >= options.at_least]
+    """Raises Failed or Refused."""
+    def search(adapter: pathlib.Path, names: list[str], actions: int, *words: str) -> Sieve:
+        program = SubjectProgram(raftproof, argparse.Namespace(subject=shlex.quote(str(adapter)), reply_timeout=None))
+        engines = engines_of(MIXED, program, [*program.subject_options(), *words])
+        return sift(names, CampaignSearch(program, engines, folder), Plan(DAY, start=options.seed, actions=actions))
+
+    (raftproof,), build = building.build(LABEL), Build([ADAPTER])
+    control = search(build.program(ADAPTER), [], options.actions)
+    print(*(failure.problem(OUT) for failure in control.unmodified),
+          f"control: {control.work.actions} actions, {len(control.unmodified)} violations", sep="\n", flush=True)
+    mutants, found = MutantPrograms().add(build, (
+        bug for bug in planted_bugs(ROOT).values() if bug.header["invariant"] in SAFETY and not bug.equivalent
+        and all(build.has(ADAPTER, source) for source in bug.files()))), 0
+    for name, why in mutants.broken.items():
+        raise Failed(f"{name}: {why}")
+    for name, mutant in mutants.programs.items():
+        sieve = search(mutant.path, [name], options.mutant_actions, "--ignore", "progress")
+        for failure in sieve.unmodified:
+            raise Failed(f"{name}: {failure.problem(OUT)}")
+        found += name in sieve.found
+        print(f"{name}: {sieve.found[name].detail if sieve.found else 'missed'} after {sieve.work.actions} actions",
+              flush=True)
+    print(f"mutants: {found} of {len(mutants.programs)} detected, {options.at_least} required")
+    return [not control.unmodified and control.work.actions >= options.actions, found >= options.at_least]
 
 
 def main() -> None:
@@ -134,7 +96,7 @@ def main() -> None:
     try:
         with tempfile.TemporaryDirectory() as folder:
             passed = check(options, pathlib.Path(folder))
-    except Failed as error:
+    except (Failed, Refused) as error:
         print(f"subject_control: {error}", file=sys.stderr)
         sys.exit(2)
     print(f"{sum(passed)} passed, {passed.count(False)} failed")

@@ -13,6 +13,7 @@ import re
 from collections.abc import Iterable
 
 from harness.mutation.planted_bugs import PlantedBug
+from harness.support.building import Failed
 from harness.support.token_mutants import Mutant
 
 VARIABLE = "RAFTPROOF_MUTANTS"
@@ -118,10 +119,14 @@ def rewritten(switches: dict[str, Switch], tree: pathlib.Path) -> dict[str, str]
     return texts
 
 
-def install(switches: dict[str, Switch], tree: pathlib.Path) -> None:
-    """Rewrites the files of an unmodified copy of the project."""
-    for file, text in rewritten(switches, tree).items():
-        (tree / file).write_text(text)
+def switches_of(bugs: Iterable[PlantedBug], root: pathlib.Path) -> dict[str, Switch]:
+    """Raises Failed for a mutant that cannot be switched."""
+    found = {}
+    for bug in bugs:
+        if not (switch := switch_of(bug, root)):
+            raise Failed(f"{bug.name} changes more than function bodies")
+        found[bug.name] = switch
+    return found
 
 
 def has_error(name: str, switch: Switch, texts: dict[str, str], output: str) -> bool:

@@ -3,7 +3,6 @@
 Threads would not do: a campaign handles signals, so it needs a main thread.
 """
 
-import collections
 import concurrent.futures
 import itertools
 import multiprocessing
@@ -45,25 +44,18 @@ def _call(value: Any) -> Any:
         os._exit(130)  # The pool would catch SystemExit and go on.
 
 
-def first_results(make: Callable[[], Callable[[Input], Output | None]],
-                  inputs: Iterable[Input], count: int,
-                  jobs: int) -> Generator[Output | None, None, None]:
-    """Yields the inputs' results in order, until `count` of them are not None.
+def results_of(make: Callable[[], Callable[[Input], Output]], inputs: Iterable[Input],
+               jobs: int) -> Generator[Output, None, None]:
+    """Yields the inputs' results in order.
 
-    Each worker calls `make` once for its function. No later input is started,
-    so `jobs` does not change the results. Closing the generator ends the
+    Each worker calls `make` once for its function. Closing the generator ends the
     workers. Raises what the function raises, and Failed if a worker is killed.
     """
     with concurrent.futures.ProcessPoolExecutor(
             jobs, multiprocessing.get_context("fork"), _start, (make, os.getpid())) as pool:
-        futures = (pool.submit(_call, value) for value in inputs)
         try:
-            pending = collections.deque(itertools.islice(futures, count))
-            while pending:
-                result = pending.popleft().result()
-                if result is None:
-                    pending.extend(itertools.islice(futures, 1))
-                yield result
+            for future in [pool.submit(_call, value) for value in inputs]:
+                yield future.result()
         except concurrent.futures.BrokenExecutor as error:
             raise Failed("a worker process was killed") from error
         finally:

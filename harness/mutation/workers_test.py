@@ -1,20 +1,27 @@
 """Tests the order of results, and that no worker or child outlives a run."""
 
+import contextlib
+import fcntl
+import io
 import multiprocessing
 import os
+import pathlib
 import signal
 import subprocess
 import sys
+import tempfile
 import unittest
+from unittest import mock
 
 from harness.mutation.threads import map_in_threads
-from harness.mutation.workers import first_results
+from harness.mutation.workers import results_of
+from harness.support import locks, ran
 from harness.support.building import Failed
 from harness.support.paths import ROOT
 
 
-def results(function, inputs, count, jobs=2):
-    return first_results(lambda: function, inputs, count, jobs)
+def results(function, inputs, jobs=2):
+    return results_of(lambda: function, inputs, jobs)
 
 
 class Workers(unittest.TestCase):
@@ -23,26 +30,20 @@ class Workers(unittest.TestCase):
 
     def test_the_results_do_not_depend_on_the_number_of_workers(self):
         for jobs in (1, 2, 7):
-            inputs = iter(range(5000))
-            found = list(results(lambda n: n % 2 or None, inputs, 1000, jobs))
-            self.assertEqual(found, [None, 1] * 1000)
-            self.assertEqual(next(inputs), 2000)
-
-    def test_the_inputs_may_end_early(self):
-        self.assertEqual(list(results(str, [1, 2], 5)), ["1", "2"])
-        self.assertEqual(list(results(str, [], 5)), [])
+            self.assertEqual(list(results(abs, range(-999, 0), jobs)), list(range(999, 0, -1)))
+        self.assertEqual(list(results(str, [])), [])
 
     def test_workers_run_at_the_same_time(self):
         barrier = multiprocessing.Barrier(2)
-        self.assertCountEqual(results(barrier.wait, [30, 30], 2), [0, 1])
+        self.assertCountEqual(results(barrier.wait, [30, 30]), [0, 1])
 
     def test_an_error_reaches_the_caller(self):
         with self.assertRaisesRegex(ValueError, "'x'"):
-            list(results(int, ["1", "x", "3"], 3))
+            list(results(int, ["1", "x", "3"]))
 
     def test_a_killed_worker_is_an_error(self):
         with self.assertRaisesRegex(Failed, "was killed"):
-            list(results(signal.raise_signal, [signal.SIGKILL], 1))
+            list(results(signal.raise_signal, [signal.SIGKILL]))
 
     def test_a_busy_worker_cleans_up_when_the_caller_stops(self):
         started = multiprocessing.SimpleQueue()
@@ -58,7 +59,7 @@ class Workers(unittest.TestCase):
                         child.wait()
             return is_slow
 
-        running = results(run, [False, True], 2)
+        running = results(run, [False, True])
         self.assertFalse(next(running))
         child = started.get()
         running.close()
@@ -109,6 +110,25 @@ class Threads(unittest.TestCase):
         tool = subprocess.run([sys.executable, "-c", SIGNAL_IN_A_THREAD], cwd=ROOT,
                               capture_output=True, text=True, check=False)
         self.assertEqual((tool.returncode, tool.stdout), (130, ""))
+
+
+class Waiting(unittest.TestCase):
+    def test_a_program_that_ignores_the_signal_is_killed(self):
+        with mock.patch.object(ran, "POLITE_SECONDS", 0.2):
+            done = ran.call("sh", "-c", "trap '' TERM; while :; do sleep 0.05; done", seconds=0.5)
+        self.assertIn("hung and was killed after", ran.ended(done))
+
+    def test_a_command_reports_that_it_waits_for_another(self):
+        class EndsTheOther(io.StringIO):
+            def flush(self):
+                other.close()
+
+        self.enterContext(mock.patch.object(
+            locks, "CACHE", pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))))
+        fcntl.flock(other := self.enterContext((locks.CACHE / "hunt.lock").open("w")), fcntl.LOCK_EX)
+        with contextlib.redirect_stderr(EndsTheOther()) as printed, locks.exclusive("hunt"):
+            self.assertTrue(other.closed)
+        self.assertIn("waiting for another", printed.getvalue())
 
 
 if __name__ == "__main__":

@@ -7,7 +7,6 @@ import subprocess
 import tempfile
 import time
 
-WATCH_SECONDS = 30   # Between two words of progress.
 POLITE_SECONDS = 10  # To end when asked to.
 
 
@@ -37,25 +36,13 @@ def ended(ran):
                         *last])
 
 
-def last_line(file):
-    """The last whole thing that a program has said so far."""
-    file.seek(0, 2)
-    file.seek(max(file.tell() - 400, 0))
-    said = file.read().decode(errors="replace").replace("\r", "\n").strip()
-    return said.rsplit("\n", 1)[-1].strip()
-
-
-def wait(process, seconds, told):
-    """Waits until it ends, and calls `told` now and then. Returns whether it
-    had to be killed."""
-    end = time.monotonic() + seconds
-    while (left := end - time.monotonic()) > 0:
-        try:
-            process.wait(timeout=min(left, WATCH_SECONDS))
-            return False
-        except subprocess.TimeoutExpired:
-            told()
-    process.terminate()
+def wait(process, seconds):
+    """Waits until it ends. Returns whether it had to be killed."""
+    try:
+        process.wait(timeout=seconds)
+        return False
+    except subprocess.TimeoutExpired:
+        process.terminate()
     try:
         process.wait(timeout=POLITE_SECONDS)
         return False
@@ -65,10 +52,9 @@ def wait(process, seconds, told):
         return True
 
 
-def call(program, *arguments, seconds, watch=None, environment=None, cwd=None):
-    """Runs it; ends it, politely, when the time is over. Calls `watch` now and
-    then with the last line that it said. `environment` is what it has besides
-    ours. Returns a Ran."""
+def call(program, *arguments, seconds, environment=None, cwd=None):
+    """Runs it; ends it, politely, when the time is over. `environment` is what
+    it has besides ours. Returns a Ran."""
     command = [str(program), *map(str, arguments)]
     with tempfile.TemporaryFile() as output, tempfile.TemporaryFile() as errors:
         begin = time.monotonic()
@@ -76,10 +62,7 @@ def call(program, *arguments, seconds, watch=None, environment=None, cwd=None):
                                    stdout=output, stderr=errors, cwd=cwd,
                                    env=dict(os.environ, **environment or {}))
         try:
-            # The file is the program's, too: looking must not move its place.
-            with open(f"/proc/self/fd/{errors.fileno()}", "rb") as seen:
-                hung = wait(process, seconds,
-                            lambda: watch and watch(last_line(seen)))
+            hung = wait(process, seconds)
         finally:
             if process.poll() is None:  # Interrupted.
                 process.kill()

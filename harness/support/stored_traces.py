@@ -14,7 +14,6 @@ of docs/failures.md. `flaws` judges a stored trace, and `why_unfit` a new one.
 
 import json
 import os
-import re
 from collections.abc import Iterator
 from typing import Any
 
@@ -83,32 +82,3 @@ def why_unfit(report: Report, inside: bool = True,
     copy = recorded | {"fingerprints": 0, "goals": [], "no_ops": report["no_ops"],
                        "accepted_no_ops": None}
     return next(flaws(report | {"recorded": copy}, inside), None)
-
-
-# Only harness/mutation calls the rest.
-
-def field(trace: str, name: str) -> str | None:
-    """The first value of a field that holds a number or a word."""
-    found = re.search(rf'^ *{name}: "?(\w+)', trace, re.MULTILINE)
-    return found[1] if found else None
-
-
-def problems(_trace: str, report: Report, inside: bool = True) -> Iterator[str]:
-    return flaws(report, inside)
-
-
-def why_not_kept(_trace: str, report: Report) -> str | None:
-    return why_unfit(report)
-
-
-def stripped(trace):
-    """Without what does not hold in the library without the bug."""
-    return re.sub(r"^(fingerprints: .*|(accepted_)?no_ops: .*|milestones {(.*|\n(  .*\n)*)})\n",
-                  "", trace, flags=re.MULTILINE)
-
-
-def named(trace, report):
-    """With what it does in the library without the bug, which a test holds."""
-    trace += "".join(f'milestones {{ name: "{name}" count: {count} }}\n'
-                     for name, count in report["milestones"].items() if count)
-    return trace + (f"no_ops: {report['no_ops']}\n" if report["no_ops"] else "")

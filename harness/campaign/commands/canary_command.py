@@ -1,88 +1,61 @@
-"""The mode `canary`: a campaign that does not find a planted bug is itself
-ill."""
+"""The mode `canary`: the default campaign must find an injected bug."""
 
-import argparse
 import pathlib
 import sys
 import tempfile
 
-from harness.campaign import called, falls, finish, wording
+from harness.campaign import called, finish
 from harness.campaign.build import built, require_checkout
-from harness.campaign.campaign import Campaign, Plan
-from harness.campaign.commands.options import add_program, at_least_one
-from harness.campaign.engines import choose, table
+from harness.campaign.campaign import Plan
+from harness.campaign.commands.options import add_program
 from harness.campaign.program import Program
-from harness.campaign.progress import Progress
-from harness.campaign.store import Refused, Store
-from harness.support import units
+from harness.campaign.store import Refused
+from harness.mutation.contenders import CAMPAIGN, engines_of
+from harness.mutation.search import CampaignSearch
+from harness.mutation.sifting import sift
+from harness.support import command_line, units
 
 PLANTED = "//harness:planted_raftproof"  # With the bug votes_for_any_log.
 FALLS = "elected_by_its_log"
 # Programs with a mutant, and the invariant that each must violate.
-MUTANTS = {PLANTED: FALLS,
-           "//harness:planted_node_raftproof": "reads_are_fresh"}
-SECONDS = 60
-DESCRIPTION = """Checks that campaigns can find bugs. Runs the default campaign
-on a mutant of the core and on one of the threaded node, each with a temporary
-store, and expects their violations."""
-EXIT_CODES = """Exit codes: 0 the violations were found, 2 bad usage or input, 3
-a violation was not found."""
+MUTANTS = {PLANTED: FALLS, "//harness:planted_node_raftproof": "reads_are_fresh"}
+DESCRIPTION = f"""Checks that campaigns can find bugs. Runs the default campaign on a mutant of the core and on one
+of the threaded node, each with a temporary store, and expects their violations.
+
+    {called.CAMPAIGN} canary --for 2m"""
+EXIT_CODES = "Exit codes: 0 the violations were found, 2 bad usage or input, 3 a violation was not found."
 
 
-def find(program, invariant, options, progress):
-    """Returns the fall, or None, and the seconds that it took."""
+def passes(path: pathlib.Path, invariant: str, seconds: float) -> bool:
+    """Runs one canary, and prints its result. The program's mutant has no switch."""
+    program = Program(path)
     with tempfile.TemporaryDirectory() as folder:
-        store = Store(pathlib.Path(folder), progress.say)
-        engines = choose.default_engines(
-            table.Context(program, store, ["--until-violation"]), progress.say)
-        campaign = Campaign(store, Plan(
-            seconds=options.seconds, jobs=options.jobs, until_violation=True,
-            mode="canary"),
-                            engines, program.build, progress)
-        run = campaign.run()
-        found = [fall for fall in store.falls().values()
-                 if fall["signature"].startswith(invariant + ":")]
-        campaign.close()
-    return next(iter(found), None), run["ended"] - run["began"]
+        sieve = sift([], CampaignSearch(program, engines_of(CAMPAIGN, program), pathlib.Path(folder)), Plan(seconds))
+    for failure in sieve.unmodified:
+        if failure.detail == invariant:
+            print(f"Canary passed: {failure.engine} found the injected bug after {sieve.work.seconds:.1f} CPU s\n"
+                  f"  {invariant}: {failure.evidence}")
+            return True
+        print(f"The campaign ended with {failure.detail}: {failure.evidence}")
+    print(f"Canary failed: no violation of {invariant} in {seconds:.0f} s, so campaigns may miss real bugs")
+    return False
 
 
-def passes(path, invariant, options):
-    """Runs one canary, and prints its result."""
-    progress = Progress()
-    fall, seconds = find(Program(path), invariant, options, progress)
-    progress.clear()
-    if fall is None:
-        print(f"Canary failed: no violation of {invariant} in "
-              f"{seconds:.0f} s, so campaigns may miss real bugs")
-        return False
-    print(f"Canary passed: {falls.sample(fall)['engine']} found the injected "
-          f"bug after {seconds:.1f} s\n  {wording.title(fall)}")
-    return True
-
-
-def main(words, _):
-    parser = argparse.ArgumentParser(
-        prog=f"{called.CAMPAIGN} canary", description=DESCRIPTION,
-        epilog=EXIT_CODES)
-    parser.add_argument("--jobs", type=at_least_one, default=1, metavar="N",
-                        help="parallel processes (default: 1)")
-    parser.add_argument("--for", dest="seconds", type=units.seconds,
-                        default=SECONDS, metavar="TIME",
+def main(words: list[str], _: object) -> int:
+    parser = command_line.Parser(f"{called.CAMPAIGN} canary", DESCRIPTION, epilog=EXIT_CODES)
+    parser.add_argument("--for", dest="seconds", type=units.seconds, default=60, metavar="TIME",
                         help="time limit for each mutant (default: 1m)")
     parser.add_argument("--falls", default=FALLS, metavar="INVARIANT",
-                        help="the invariant that the mutant given by --program "
-                        "must violate")
+                        help="the invariant that the mutant given by --program must violate")
     add_program(parser)
     options = parser.parse_args(words)
     try:
-        if options.program:
-            canaries = [(options.program, options.falls)]
-        else:
+        canaries = {options.program: options.falls}
+        if not options.program:
             require_checkout("this mode")
-            mutants = {**MUTANTS, PLANTED: options.falls}
-            canaries = zip(built("--config=opt", *mutants), mutants.values())
-        passed = [passes(*canary, options) for canary in canaries]
+            canaries = dict(zip(built("--config=opt", *MUTANTS), (MUTANTS | {PLANTED: options.falls}).values()))
+        passed = [passes(path, invariant, options.seconds) for path, invariant in canaries.items()]
     except (Refused, OSError) as refused:
         print(f"{called.CAMPAIGN} canary: {refused}", file=sys.stderr)
-        return finish.REFUSED
-    return finish.GOOD if all(passed) else finish.UNFIT
+        return int(finish.REFUSED)
+    return int(finish.GOOD if all(passed) else finish.UNFIT)

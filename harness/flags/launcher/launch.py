@@ -13,6 +13,7 @@ import sys
 # In Bazel's runfiles this file is a symlink into the source tree.
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 PYTHON_MIN = (3, 11)
+MODULES = {"bugs": "harness.mutation.bugs", "campaign": "harness.campaign"}
 
 
 class LaunchError(Exception):
@@ -31,8 +32,8 @@ def installed_command(executable: str, name: str,
     # -B keeps bytecode out of the prefix. With -P, no file in the working
     # directory can replace a module.
     python = [sys.executable, "-B", "-P", "-m"]
-    if name == "campaign":
-        return [*python, "harness.campaign", *arguments]
+    if name in MODULES:
+        return [*python, MODULES[name], *arguments]
     server = pathlib.Path(executable).with_name("kv_server")
     if not server.is_file() and not {"-h", "--help", "--help-all"} & set(arguments):
         raise LaunchError(f"cannot find {server}; run this command from a "
@@ -53,7 +54,7 @@ def launch(executable: str, name: str, arguments: "list[str]") -> None:
         os.chdir(os.environ["BUILD_WORKING_DIRECTORY"])
     # harness/support/installation.py reads the RAFTPROOF_ variables.
     environment = {**os.environ, "RAFTPROOF_EXECUTABLE": executable}
-    if has_checkout():
+    if has_checkout() and name != "bugs":  # It builds nothing.
         command = [str(ROOT / "ci" / name), *arguments]
     else:
         command = installed_command(executable, name, arguments)

@@ -14,7 +14,10 @@ struct PythonCommand {
 };
 
 // To add a command, list it here and in harness/flags/launcher/launch.py.
-inline constexpr std::array<PythonCommand, 2> kPythonCommands = {{
+inline constexpr std::array<PythonCommand, 3> kPythonCommands = {{
+    {"bugs",
+     "show the mutation score: the mutants (injected bugs) and how fast each "
+     "was found"},
     {"campaign",
      "run simulations on all cores, keep the violations in a store, and write "
      "reports"},

@@ -6,8 +6,9 @@ import itertools
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
-from harness.mutation import relink, switches
-from harness.mutation.comparison.attribution import narrowed
+from harness.mutation import switches
+from harness.mutation.relink import Build
+from harness.mutation.sifting import narrowed
 from harness.mutation.threads import map_in_threads
 from harness.support import token_mutants
 from harness.support.building import Failed
@@ -42,14 +43,14 @@ def same_as(rows: Iterable[Record]) -> Iterator[Mutant]:
 
 
 class Sample:
-    """`relinkers` have the commands that compile the candidates' files."""
+    """`builds` have the commands that compile the candidates' files."""
 
     def __init__(self, candidates: Iterable[Mutant], count: int,
-                 relinkers: Sequence[relink.Relinker]) -> None:
+                 builds: Sequence[Build]) -> None:
         self.mutants: dict[str, Mutant] = {}  # By the names of their switches.
         self.switches: dict[str, switches.Switch] = {}
         self.skipped = 0
-        self._relinkers = relinkers
+        self._builds = builds
         parts = functools.cache(lambda path: switches.split((ROOT / path).read_text()))
         numbered = enumerate(candidates)
         while more := list(itertools.islice(numbered, count - len(self.mutants))):
@@ -61,19 +62,19 @@ class Sample:
             self.skipped = more[-1][0] + 1 - len(self.mutants)
 
     def _compiling(self, batch: dict[str, switches.Switch]) -> dict[str, switches.Switch]:
-        units: dict[tuple[relink.Relinker, str], dict[str, switches.Switch]] = {}
+        units: dict[tuple[Build, str], dict[str, switches.Switch]] = {}
         for name, switch in batch.items():
             path, = switch.includes
-            relinker = next(one for one in self._relinkers if path in one.units)
-            units.setdefault((relinker, relinker.units[path].value_of("-o")), {})[name] = switch
+            build = next(one for one in self._builds if path in one.units)
+            units.setdefault((build, build.units[path].value_of("-o")), {})[name] = switch
         kept = set().union(*map_in_threads(lambda key: compiling(key[0], units[key]), units))
         return {name: switch for name, switch in batch.items() if name in kept}
 
 
-def compiling(relinker: relink.Relinker, unit: dict[str, switches.Switch]) -> set[str]:
+def compiling(build: Build, unit: dict[str, switches.Switch]) -> set[str]:
     """The mutants of one translation unit that compile. Raises Failed if the unit itself does not."""
     def check(texts: dict[str, str]) -> None:
-        relinker.recompile(texts, options=("-fsyntax-only", "-ferror-limit=0"))
+        build.compile(texts, options=("-fsyntax-only", "-ferror-limit=0"))
 
     def errors(names: Iterable[str]) -> str:
         try:

@@ -2,21 +2,29 @@
 
 import contextlib
 import dataclasses
+import functools
 import itertools
+import math
 import os
 import pathlib
-import tempfile
 import time
 from collections.abc import Callable, Iterator, Sequence
 
+from harness.campaign import goals
 from harness.campaign.campaign import Plan
+from harness.campaign.engines import choose, table
+from harness.campaign.engines.engine import Engine
 from harness.campaign.engines.strategies import MIXED, NODE, SERVER
+from harness.campaign.program import Program
+from harness.campaign.store import Store
 from harness.mutation import switches, workers
-from harness.mutation.sampling.engine_search import EngineSearch
-from harness.mutation.sampling.sifting import Failure, Search, Sifted, sift
+from harness.mutation.contenders import FUZZ_FLAGS
 from harness.mutation.sampling.unit_tests import TestSearch
+from harness.mutation.search import CampaignSearch
+from harness.mutation.sifting import Failure, Search, Sieve, sift
 from harness.support.building import Failed
 
+WATCHDOG = ("--watchdog", "3")  # Many mutants loop for ever. A server's action may take longer.
 BRIEF_RUNS = {NODE: 25, MIXED: 50, SERVER: 2}
 BRIEF_SECONDS = 20  # A limit for mutants that make runs slow.
 # A goal is silenced if the same runs reach it this often without the mutant.
@@ -34,7 +42,9 @@ class Task:
 
 
 @dataclasses.dataclass
-class Done(Sifted):
+class Done:
+    detected: dict[str, tuple[str, str]] = dataclasses.field(default_factory=dict)  # Engine, detail.
+    problems: list[str] = dataclasses.field(default_factory=list)
     silences: bool = False
     seconds: float = 0
 
@@ -53,60 +63,71 @@ class Programs:
 
 
 class Worker:
-    """Runs tasks in a process of its own."""
+    """Runs tasks in a process of its own. `kept` gets the failures of the unmodified code."""
 
-    def __init__(self, programs: Programs, folder: pathlib.Path, seconds: float, actions: int) -> None:
-        self.programs, self.seconds, self.actions = programs, seconds, actions
-        tests = {label: path for each in programs.properties.values() for label, path in each.items()}
-        self.engines = EngineSearch(programs.raftproof, programs.fuzzers | tests,
-                                    pathlib.Path(tempfile.mkdtemp(dir=folder)))
+    def __init__(self, programs: Programs, folder: pathlib.Path, kept: pathlib.Path,
+                 seconds: float, actions: int) -> None:
+        self.programs, self.folder, self.kept = programs, folder, kept
+        self.seconds, self.actions = seconds, actions
+        self.program = Program(programs.raftproof)
+        self.rows = table.rows(self.program)
         self.common_goals: dict[str, set[str]] = {}
 
     def __call__(self, task: Task) -> Done:
         done, began = Done(), time.monotonic()
-        for search, seconds in self.searches(task, done):
-            sift([name for name in task.names if name not in done.detected], search, seconds, done)
+        for search, plan in self.searches(task, done):
+            if names := [name for name in task.names if name not in done.detected]:
+                sieve = sift(names, search, plan)
+                done.detected |= {name: (one.engine, one.detail) for name, one in sieve.found.items()}
+                done.problems += [failure.problem(self.kept) for failure in sieve.unmodified[:1]]
         done.seconds = time.monotonic() - began
         return done
 
-    def searches(self, task: Task, done: Done) -> Iterator[tuple[Search, float]]:
+    def searches(self, task: Task, done: Done) -> Iterator[tuple[Search, Plan]]:
+        """The later stages have other seeds than the brief trials."""
         if task.stage == SIMULATED:
-            yield self.campaigns(task.engines, self.actions), self.seconds
+            yield self.campaign(task.engines), Plan(self.seconds, start=2, actions=self.actions)
             return
         for engine in task.engines:
             if task.stage == BRIEF:
-                yield self.brief(engine, done), BRIEF_SECONDS
+                yield self.brief(engine, done), Plan(BRIEF_SECONDS, start=1, runs=BRIEF_RUNS[engine])
             elif engine in self.programs.properties:
-                yield self.campaigns([engine], 0), self.seconds
+                yield self.campaign([engine]), Plan(self.seconds, start=2)
             elif task.stage == FUZZED:
-                yield self.campaigns([engine], 0), max(min(FUZZ_SECONDS_MAX, self.seconds / 10), 1)
+                yield self.campaign([engine]), Plan(max(min(FUZZ_SECONDS_MAX, self.seconds / 10), 1), start=2)
             else:
-                yield self.test(engine), float("inf")
+                yield functools.partial(self.programs.tests.search, engine), Plan(math.inf)
 
-    def campaigns(self, engines: Sequence[str], actions: int) -> Search:
-        """Each search after a failure has other seeds than the brief trial and those before."""
-        seeds = itertools.count(2)
-        return lambda names, seconds: self.engines.run(
-            names, engines, Plan(seconds, start=next(seeds), actions=actions))[0]
+    def campaign(self, names: Sequence[str]) -> Callable[[Sieve, Plan], dict[str, int]]:
+        """A search for which a missed required goal is a failure too. It returns the goals' counts."""
+        tests = {label: path for each in self.programs.properties.values() for label, path in each.items()}
 
-    def test(self, label: str) -> Search:
-        return lambda names, _: self.programs.tests.run(label, names)
+        def engines(store: Store) -> list[Engine]:
+            return choose.reserve_for_slow_engines([self.rows[name].make(table.Context(
+                self.program, store, ["--until-violation", *WATCHDOG * (name != SERVER)],
+                FUZZ_FLAGS, self.programs.fuzzers | tests)) for name in names], is_long=True)
+
+        def search(sieve: Sieve, plan: Plan) -> dict[str, int]:
+            group = sieve.active
+            run = CampaignSearch(self.program, engines, self.folder, WATCHDOG)(sieve, plan)
+            if gap := next(iter(goals.LeftOut([run]).required()), None):
+                # Otherwise a mutant that has left the group may be the cause.
+                if sieve.active == group:
+                    sieve.blame(Failure(gap.backend, f"goal not reached: {gap.goal}"))
+                sieve.postpone(sieve.active if not sieve.unmodified else [])
+            return dict(run["milestones"])
+
+        return search
 
     def brief(self, engine: str, done: Done) -> Search:
-        def trial(names: list[str]) -> tuple[Failure | None, dict[str, int]]:
-            failure, run = self.engines.run(
-                names, [engine], Plan(BRIEF_SECONDS, start=1, runs=BRIEF_RUNS[engine]))
-            return failure, run["milestones"]
-
-        def search(names: list[str], _: float) -> Failure | None:
+        def search(sieve: Sieve, plan: Plan) -> None:
             if engine not in self.common_goals:
-                failure, reached = trial([])
-                if failure:
-                    raise Failed(f"{engine}: {failure.detail} is also violated without the mutant")
+                reached = self.campaign([engine])(plain := Sieve(), dataclasses.replace(plan))
+                if plain.unmodified:
+                    raise Failed(plain.unmodified[0].problem(self.kept))
                 self.common_goals[engine] = {goal for goal in reached if reached[goal] >= COMMON_GOAL_TIMES}
-            failure, reached = trial(names)
-            done.silences |= not failure and not self.common_goals[engine] <= reached.keys()
-            return failure
+            reached = self.campaign([engine])(sieve, plan)
+            done.silences |= not sieve.found and not self.common_goals[engine] <= reached.keys()
 
         return search
 
@@ -151,10 +172,8 @@ class Stages:
         """Raises Failed if a worker is killed, or if the unmodified code fails a brief trial."""
         for stage in BRIEF, SIMULATED, FUZZED, TESTED:
             tasks = list(self.tasks(stage))
-            with contextlib.closing(workers.first_results(
-                    make_worker, tasks, len(tasks), jobs=len(os.sched_getaffinity(0)))) as results:
+            with contextlib.closing(workers.results_of(make_worker, tasks, len(os.sched_getaffinity(0)))) as results:
                 for task, done in zip(tasks, results):
-                    assert done is not None
                     self.alone.update(task.names if done.silences else ())
                     # Another fuzz target may have detected it meanwhile.
                     done.detected = {name: how for name, how in done.detected.items()

@@ -5,7 +5,7 @@ import tempfile
 import time
 
 from harness.mutation import relink, switches
-from harness.mutation.sampling.sifting import Failure
+from harness.mutation.sifting import Failure, Sieve
 from harness.support import ran
 from harness.support.building import Failed
 from harness.support.paths import ROOT
@@ -48,16 +48,9 @@ def passes(label: str, program: pathlib.Path, built: pathlib.Path, names: list[s
     workspace = next(folder for folder in runfiles.iterdir()
                      if (folder / package / name).exists())
     with tempfile.TemporaryDirectory() as scratch:
-        # A shared test program selects its cases by the name that it is run as.
-        link = pathlib.Path(scratch, name)
-        link.symlink_to(program)
-        (link.parent / "tmp").mkdir()
-        done = ran.call("env", f"--chdir={workspace}", link, seconds=seconds,
-                        environment={"TEST_TMPDIR": f"{scratch}/tmp",
-                                     "TEST_SRCDIR": str(runfiles),
-                                     "GTEST_FAIL_FAST": "1",
-                                     "RC_PARAMS": "seed=1",
-                                     **switches.environment(names)})
+        done = ran.call(program, seconds=seconds, cwd=workspace, environment={
+            "TEST_TMPDIR": scratch, "TEST_SRCDIR": str(runfiles), "GTEST_FAIL_FAST": "1",
+            "RC_PARAMS": "seed=1", **switches.environment(names)})
     return bool(done.code == 0)
 
 
@@ -68,7 +61,7 @@ class TestSearch:
         self.programs, self.built = programs, built
         self.seconds: dict[str, float] = {}  # Without a mutant.
 
-    def run(self, label: str, names: list[str]) -> Failure | None:
+    def search(self, label: str, sieve: Sieve, _: object) -> None:
         """Raises Failed if the test fails without a mutant."""
         if label not in self.seconds:
             began = time.monotonic()
@@ -80,4 +73,5 @@ class TestSearch:
             return bool(some) and not passes(label, self.programs[label], self.built, some,
                                              20 + 10 * self.seconds[label])
 
-        return Failure(label, label, fails) if fails(names) else None
+        while fails(sieve.active):
+            sieve.blame(Failure(label, label, fails))

@@ -1,29 +1,14 @@
 """The cost of a first violation, and the ratio between two engines' costs."""
 
-import dataclasses
 import random
 import statistics
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from harness.mutation.sifting import Sieve
+
 RESAMPLES = 1000
-
-
-class Work(NamedTuple):
-    actions: float = 0
-    cpu_seconds: float = 0
-
-    def plus(self, actions: float, cpu_seconds: float) -> "Work":
-        return Work(self.actions + actions, self.cpu_seconds + cpu_seconds)
-
-
-@dataclasses.dataclass
-class Trial:
-    """The result of one engine from one seed."""
-    # By mutant: the work until its first violation, or until the search ended.
-    work: dict[str, Work] = dataclasses.field(default_factory=dict)
-    found: set[str] = dataclasses.field(default_factory=set)
-    unattributed: int = 0  # Failures that no single mutant reproduced.
+Trial = Sieve  # The result of one engine from one seed.
 
 
 class Ratio(NamedTuple):
@@ -43,17 +28,17 @@ def finds(trials: Sequence[Trial], mutant: str) -> int:
 
 def cost(trials: Sequence[Trial], mutant: str, unit: str) -> float:
     """All work on the mutant divided by its finds, or by 1/2 without any."""
-    work: float = sum(getattr(trial.work[mutant], unit) for trial in trials)
-    return work / (finds(trials, mutant) or 0.5)
+    work: float = sum(getattr(trial.cost[mutant], unit) for trial in trials)
+    return max(work, 0.001) / (finds(trials, mutant) or 0.5)
 
 
 def mean_cost(trials: Sequence[Trial], unit: str) -> float:
     return statistics.geometric_mean(
-        cost(trials, mutant, unit) for mutant in trials[0].work)
+        cost(trials, mutant, unit) for mutant in trials[0].cost)
 
 
 def ratio(trials: Sequence[Trial], baseline: Sequence[Trial], unit: str) -> Ratio:
-    """`unit` is a field of Work."""
+    """`unit` is a field of sifting.Work."""
     draw = random.Random(1)
 
     def resampled(some: Sequence[Trial]) -> float:
