@@ -31,6 +31,17 @@ TEST(Codec, RoundTripsEveryField) {
   EXPECT_EQ(Normalized(line), line);
 }
 
+TEST(Codec, KeepsTheBytesOfData) {
+  const std::string line = R"({"events":[{"is":"write","data":")"
+                           "\xff\xc3\xa9"
+                           R"(\/\uDC00\\ud"}]})";
+  EXPECT_EQ(Normalized(line), line);
+}
+
+TEST(Codec, RefusesBytesAfterANul) {
+  EXPECT_EQ(Normalized({"{}\0x", 4}), "error: invalid JSON at column 3");
+}
+
 TEST(Codec, RefusesEveryProperPrefixOfAReply) {
   const std::string_view line =
       R"({"x":[-1.5,null],"events":[{"is":"write","data":"\u0041\\"}],)"

@@ -91,43 +91,33 @@ bool ReadEvent(JsonReader& in, Event& event) {
 }
 
 void ReadLog(JsonReader& in, std::vector<LogEntry>& log) {
-  constexpr std::string_view kShape = "a list of [term, command]";
   log.clear();
   in.Array([&] {
     LogEntry& entry = log.emplace_back();
-    in.Punctuation('[', kShape);
+    in.Tuple(2, "a list of [term, command]");
     entry.term = in.Unsigned();
-    in.Punctuation(',', kShape);
     entry.command = in.Integer(kMembershipCommand);
-    in.Punctuation(']', kShape);
   });
 }
 
 void ReadPeers(JsonReader& in, std::vector<PeerProgress>& peers) {
-  constexpr std::string_view kShape = "a list of [id, match, next]";
   peers.clear();
   in.Array([&] {
     PeerProgress& peer = peers.emplace_back();
-    in.Punctuation('[', kShape);
+    in.Tuple(3, "a list of [id, match, next]");
     peer.id = in.Unsigned();
-    in.Punctuation(',', kShape);
     peer.match = in.Unsigned();
-    in.Punctuation(',', kShape);
     peer.next = in.Unsigned();
-    in.Punctuation(']', kShape);
   });
 }
 
 void ReadAccepted(JsonReader& in, std::vector<Acceptance>& accepted) {
-  constexpr std::string_view kShape = "a list of [call, log_index]";
   accepted.clear();
   in.Array([&] {
     Acceptance& one = accepted.emplace_back();
-    in.Punctuation('[', kShape);
+    in.Tuple(2, "a list of [call, log_index]");
     one.call = in.Unsigned();
-    in.Punctuation(',', kShape);
     one.log_index = in.Unsigned();
-    in.Punctuation(']', kShape);
   });
 }
 
@@ -244,7 +234,6 @@ raft::Result<Hello> ParseHello(std::string_view line) {
       in.Skip();
     }
   });
-  in.End();
   if (!in.ok()) return Invalid(in.error());
   if (hello.name.empty()) return Invalid("`name` is missing");
   if (!version.empty()) {
@@ -295,7 +284,6 @@ raft::Result<Reply> ParseReply(std::string_view line) {
       in.Skip();
     }
   });
-  in.End();
   if (!in.ok()) return Invalid(in.error());
   return reply;
 }

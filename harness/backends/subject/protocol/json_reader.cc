@@ -2,72 +2,126 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
-#include <optional>
+#include <iterator>
+#include <nlohmann/json.hpp>
 #include <system_error>
 #include <utility>
 
-#include "harness/backends/subject/protocol/codec.h"
+#include "harness/world/printable.h"
 
 namespace harness::subject {
 namespace {
 
-constexpr int64_t kIntegerEnd = int64_t{1} << 53;
-constexpr int kDepthMax = 64;
-constexpr std::string_view kEscapeLetters = "\"\\/bfnrt";
-constexpr std::string_view kEscapeValues = "\"\\/\b\f\n\r\t";
+// Feeds the library, and leaves in `*at` how far it has read. It hides what the
+// library rejects but a `data` string may hold: invalid UTF-8, and the escape
+// of half a surrogate pair. It also hides NUL, which would end the input.
+struct InputIterator {
+  using iterator_category = std::input_iterator_tag;
+  using value_type = char;
+  using difference_type = ptrdiff_t;
+  using pointer = const char*;
+  using reference = char;
 
-bool IsDecimal(char c) { return c >= '0' && c <= '9'; }
-
-// The code unit of the `\uXXXX` with which `text` starts.
-std::optional<uint32_t> CodeUnit(std::string_view text) {
-  if (text.size() < 6 || !text.starts_with("\\u")) return std::nullopt;
-  uint32_t unit = 0;
-  const char* const end = text.data() + 6;
-  const auto parsed = std::from_chars(text.data() + 2, end, unit, 16);
-  if (parsed.ec != std::errc() || parsed.ptr != end) return std::nullopt;
-  return unit;
-}
-
-void AppendUtf8(uint32_t code, std::string& out) {
-  const int tail = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-  const uint32_t lead = tail == 0 ? 0 : (0xff80U >> tail) & 0xff;
-  out += static_cast<char>(lead | code >> 6 * tail);
-  for (int i = tail - 1; i >= 0; --i) {
-    out += static_cast<char>(0x80 | (code >> 6 * i & 0x3f));
+  char operator*() const {
+    const char c = text[*at];
+    if (c == 0) return '\1';
+    if ((c & 0x80) != 0) return '?';
+    const bool is_d = c == 'd' || c == 'D';
+    return is_d && text.substr(0, *at).ends_with("\\u") ? '0' : c;
   }
-}
+  InputIterator& operator++() { return ++*at, *this; }
+  // The library compares an iterator only with the end.
+  bool operator==(const InputIterator&) const { return *at == text.size(); }
 
-// REQUIRES: the escapes in `raw` are valid.
-std::string_view Unescape(std::string_view raw, std::string& out) {
-  if (!raw.contains('\\')) return raw;
-  out.clear();
-  while (!raw.empty()) {
-    size_t length = 1;
-    if (const std::optional<uint32_t> unit = CodeUnit(raw)) {
-      const uint32_t low = CodeUnit(raw.substr(6)).value_or(0);
-      const bool pair = *unit >> 10 == 0x36 && low >> 10 == 0x37;
-      AppendUtf8(
-          pair ? 0x10000 + ((*unit & 0x3ff) << 10 | (low & 0x3ff)) : *unit,
-          out);
-      length = pair ? 12 : 6;
-    } else if (raw[0] == '\\') {
-      out += kEscapeValues[kEscapeLetters.find(raw[1])];
-      length = 2;
-    } else {
-      out += raw[0];
-    }
-    raw.remove_prefix(length);
-  }
-  return out;
-}
+  std::string_view text;
+  size_t* at = nullptr;
+};
 
 }  // namespace
+
+// Records where each value stands.
+class JsonReader::Parser final : public nlohmann::json::json_sax_t {
+ public:
+  Parser(std::string_view text, JsonReader& out) : text_(text), out_(out) {}
+
+  void Parse() {
+    const InputIterator input = {text_, &read_};
+    nlohmann::json::sax_parse(input, input, this);
+  }
+
+  bool null() override { return Add(read_); }
+  bool boolean(bool) override { return Add(read_); }
+  bool string(std::string&) override { return Add(read_); }
+  bool binary(binary_t&) override { return false; }
+  // A number ends before the last character that was read.
+  bool number_integer(int64_t) override { return Add(read_ - 1); }
+  bool number_unsigned(uint64_t) override { return Add(read_ - 1); }
+  bool number_float(double, const std::string&) override {
+    return Add(read_ - 1);
+  }
+  bool key(std::string&) override {
+    Add(read_);
+    const std::string_view name = out_.values_.back().text;
+    out_.field_ = name.substr(1, name.size() - 2);
+    return true;
+  }
+  bool start_object(size_t) override { return Open(); }
+  bool start_array(size_t) override { return Open(); }
+  bool end_object() override { return Close(); }
+  bool end_array() override { return Close(); }
+  bool parse_error(size_t column, const std::string&,
+                   const nlohmann::json::exception&) override {
+    if (out_.values_.empty()) out_.Reject("an object");
+    out_.Fail(column > text_.size()
+                  ? "the line ends inside the JSON"
+                  : fmt::format("invalid JSON at column {}", column));
+    return false;
+  }
+
+ private:
+  bool Add(size_t end) {
+    while (text_[done_] <= ' ' || text_[done_] == ',' || text_[done_] == ':') {
+      ++done_;
+    }
+    end = std::max(end, done_ + 1);  // A number may end the text.
+    out_.values_.push_back(
+        {text_.substr(done_, end - done_), out_.values_.size() + 1});
+    done_ = end;
+    return true;
+  }
+  bool Open() {
+    open_.push_back(out_.values_.size());
+    Add(read_);
+    if (open_.size() > 64) out_.Reject("nested at most 64 levels deep");
+    return out_.ok();
+  }
+  bool Close() {
+    Value& value = out_.values_[open_.back()];
+    value = {{value.text.data(), text_.data() + read_}, out_.values_.size()};
+    open_.pop_back();
+    done_ = read_;
+    return true;
+  }
+
+  const std::string_view text_;
+  JsonReader& out_;
+  size_t read_ = 0;           // Characters that the library has taken.
+  size_t done_ = 0;           // The end of the last token that was recorded.
+  std::vector<size_t> open_;  // The unfinished objects and lists.
+};
+
+JsonReader::JsonReader(std::string_view text) {
+  values_.reserve(40);  // Enough for most replies.
+  Parser(text, *this).Parse();
+  field_ = {};
+}
 
 void JsonReader::Fail(std::string why) {
   if (!ok()) return;
   error_ = std::move(why);
-  at_ = text_.size();
+  at_ = values_.size();
 }
 
 void JsonReader::Reject(std::string_view expected) {
@@ -76,65 +130,32 @@ void JsonReader::Reject(std::string_view expected) {
            : fmt::format("`{}` must be {}", Printable(field_, 40), expected));
 }
 
-void JsonReader::Malformed() {
-  Fail(at_ >= text_.size() ? "the line ends inside the JSON"
-                           : fmt::format("invalid JSON at column {}", at_ + 1));
+std::string_view JsonReader::Skip() {
+  if (Peek() == 0) return {};
+  return values_[std::exchange(at_, values_[at_].end)].text;
 }
 
-char JsonReader::Peek() {
-  for (; at_ < text_.size(); ++at_) {
-    const char c = text_[at_];
-    if (c != ' ' && c != '\t' && c != '\r' && c != '\n') return c;
-  }
+bool JsonReader::Null() { return Peek() == 'n' && !Skip().empty(); }
+
+size_t JsonReader::Open(char bracket, std::string_view expected) {
+  if (Peek() == bracket) return values_[at_++].end;
+  if (!Null()) Reject(expected);
   return 0;
 }
 
-bool JsonReader::Take(char c) {
-  if (Peek() != c) return false;
-  ++at_;
-  return true;
-}
-
-bool JsonReader::Take(std::string_view word) {
-  if (Peek() != word[0] || !text_.substr(at_).starts_with(word)) return false;
-  at_ += word.size();
-  return true;
-}
-
-bool JsonReader::Null() { return Take("null"); }
-
-bool JsonReader::Open(char open, char close, std::string_view expected) {
-  if (Take(open)) return !Take(close);
-  if (!Null()) Reject(expected);
-  return false;
-}
-
-bool JsonReader::Continues(char close) {
-  if (Take(',')) return true;
-  if (!Take(close)) Malformed();
-  return false;
-}
-
-void JsonReader::Punctuation(char expected, std::string_view shape) {
-  if (!Take(expected)) Reject(shape);
-}
-
-std::string_view JsonReader::FieldName() {
-  if (Peek() != '"') Malformed();
-  field_ = RawString();
-  if (!Take(':')) Malformed();
-  return Unescape(field_, unescaped_);
+void JsonReader::Tuple(size_t count, std::string_view shape) {
+  const size_t end = Open('[', shape);
+  if (end != at_ + count) Reject(shape);
 }
 
 int64_t JsonReader::Integer(int64_t least) {
   if (Null()) return 0;
-  const size_t begin = at_;
-  if (Peek() == '-' || IsDecimal(Peek())) SkipNumber();
+  const std::string_view text = Skip();
+  const char* const end = text.data() + text.size();
   int64_t value = 0;
-  const char* const end = text_.data() + at_;
-  const auto parsed = std::from_chars(text_.data() + begin, end, value);
-  if (ok() && parsed.ec == std::errc() && parsed.ptr == end && value >= least &&
-      value < kIntegerEnd) {
+  const auto parsed = std::from_chars(text.data(), end, value);
+  if (parsed.ec == std::errc() && parsed.ptr == end && value >= least &&
+      value < int64_t{1} << 53) {
     return value;
   }
   Reject(fmt::format("an integer of at least {} and below 2^53", least));
@@ -142,87 +163,26 @@ int64_t JsonReader::Integer(int64_t least) {
 }
 
 bool JsonReader::Boolean() {
-  if (Take("true") || Take('1')) return true;
-  if (!Take("false") && !Take('0') && !Null()) Reject("true or false");
+  const std::string_view text = Skip();
+  if (text == "true" || text == "1") return true;
+  if (text != "false" && text != "0" && text != "null") Reject("true or false");
   return false;
 }
 
 std::string_view JsonReader::RawString() {
-  if (!Take('"')) {
-    if (!Null()) Reject("a string");
-    return {};
-  }
-  const size_t begin = at_;
-  while (at_ < text_.size() && static_cast<uint8_t>(text_[at_]) >= ' ') {
-    const char c = text_[at_];
-    if (c == '"') return text_.substr(begin, at_++ - begin);
-    if (c != '\\') {
-      ++at_;
-    } else if (at_ + 1 < text_.size() &&
-               kEscapeLetters.contains(text_[at_ + 1])) {
-      at_ += 2;
-    } else if (CodeUnit(text_.substr(at_))) {
-      at_ += 6;
-    } else {
-      break;
-    }
-  }
-  Malformed();
+  const std::string_view text = Skip();
+  if (text.starts_with('"')) return text.substr(1, text.size() - 2);
+  if (text != "null") Reject("a string");
   return {};
 }
 
-std::string_view JsonReader::String() {
-  return Unescape(RawString(), unescaped_);
-}
-
-bool JsonReader::SkipDigits() {
-  const size_t begin = at_;
-  while (at_ < text_.size() && IsDecimal(text_[at_])) ++at_;
-  return at_ > begin;
-}
-
-void JsonReader::SkipNumber() {
-  // Unlike Take, this allows no white space.
-  const auto skip = [this](char one, char other) {
-    const bool found =
-        at_ < text_.size() && (text_[at_] == one || text_[at_] == other);
-    at_ += found ? 1 : 0;
-    return found;
-  };
-  skip('-', '-');
-  if (!skip('0', '0') && !SkipDigits()) return Malformed();
-  if (skip('.', '.') && !SkipDigits()) return Malformed();
-  if (skip('e', 'E')) {
-    skip('+', '-');
-    if (!SkipDigits()) Malformed();
-  }
-}
-
-void JsonReader::SkipValue(int depth) {
-  if (depth > kDepthMax) return Reject("nested at most 64 levels deep");
-  switch (Peek()) {
-    case '{':
-      return Object([&](std::string_view) { SkipValue(depth + 1); });
-    case '[':
-      return Array([&] { SkipValue(depth + 1); });
-    case '"':
-      RawString();
-      return;
-    default:
-      if (!Null() && !Take("true") && !Take("false")) SkipNumber();
-  }
-}
-
-std::string_view JsonReader::Skip() {
-  Peek();
-  const size_t begin = at_;
-  SkipValue(0);
-  return ok() ? text_.substr(begin, at_ - begin) : std::string_view();
-}
-
-void JsonReader::End() {
-  Peek();
-  if (at_ != text_.size()) Malformed();
+// A string that is not Unicode stays as it is written.
+std::string_view JsonReader::Decoded(std::string_view raw) {
+  if (!raw.contains('\\')) return raw;
+  const auto string = nlohmann::json::parse(fmt::format("\"{}\"", raw), nullptr,
+                                            /*allow_exceptions=*/false);
+  if (string.is_discarded()) return raw;
+  return decoded_ = string.get<std::string>();
 }
 
 }  // namespace harness::subject

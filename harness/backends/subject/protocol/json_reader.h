@@ -1,12 +1,15 @@
-// JsonReader: reads one line of JSON in a single pass, without building a tree.
-// A reply is parsed for every request, and a tree would cost more than the
-// pipe.
+// JsonReader: the values of one line of JSON, as they are written.
+//
+// A `data` string must return to the adapter unchanged, and fingerprints hash
+// its bytes, so a tree of decoded values does not do. The parser is nlohmann's
+// because the installed libraries include this file, and need that one already.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace harness::subject {
 
@@ -16,7 +19,7 @@ namespace harness::subject {
 class JsonReader {
  public:
   // `text` must outlive the reader.
-  explicit JsonReader(std::string_view text) : text_(text) {}
+  explicit JsonReader(std::string_view text);
 
   bool ok() const { return error_.empty(); }
   const std::string& error() const { return error_; }
@@ -27,23 +30,19 @@ class JsonReader {
   // Calls `each(name)` for every field. It must read or skip the value.
   template <typename Each>
   void Object(const Each& each) {
-    if (!Open('{', '}', "an object")) return;
-    do {
-      const std::string_view name = FieldName();
-      if (ok()) each(name);
-    } while (Continues('}'));
+    for (const size_t end = Open('{', "an object"); at_ < end;) {
+      field_ = RawString();
+      each(Decoded(field_));
+    }
   }
   // Calls `each()` for every element. It must read or skip the value.
   template <typename Each>
   void Array(const Each& each) {
-    if (!Open('[', ']', "a list")) return;
-    do {
-      each();
-    } while (Continues(']'));
+    for (const size_t end = Open('[', "a list"); at_ < end;) each();
   }
-  // Steps through a list of a fixed length: before the first element, between
-  // two, and after the last. `shape` describes the list in errors.
-  void Punctuation(char expected, std::string_view shape);
+  // Enters a list of `count` numbers, which the caller then reads. `shape`
+  // describes the list in errors.
+  void Tuple(size_t count, std::string_view shape);
 
   // In [least, 2^53).
   int64_t Integer(int64_t least);
@@ -53,30 +52,30 @@ class JsonReader {
   // The string as written, without its quotes.
   std::string_view RawString();
   // The string with escapes resolved. Valid until the next one is read.
-  std::string_view String();
+  std::string_view String() { return Decoded(RawString()); }
   // Consumes a `null`, if one follows.
   bool Null();
   // Skips any value, and returns it as written.
   std::string_view Skip();
-  // Requires that only white space is left.
-  void End();
 
  private:
-  char Peek();  // Skips white space. Returns 0 at the end and after an error.
-  bool Take(char c);
-  bool Take(std::string_view word);
-  bool Open(char open, char close, std::string_view expected);
-  bool Continues(char close);
-  std::string_view FieldName();
-  bool SkipDigits();
-  void SkipNumber();
-  void SkipValue(int depth);
-  void Malformed();
+  class Parser;
 
-  std::string_view text_;
+  struct Value {
+    std::string_view text;
+    size_t end = 0;  // The index that follows the value and its members.
+  };
+
+  // The first character of the next value; 0 after an error.
+  char Peek() const { return at_ < values_.size() ? values_[at_].text[0] : 0; }
+  // Enters an object or a list, and returns its end.
+  size_t Open(char bracket, std::string_view expected);
+  std::string_view Decoded(std::string_view raw);
+
+  std::vector<Value> values_;  // With the names of fields, in the text's order.
   size_t at_ = 0;
   std::string_view field_;  // The last name that was read, as written.
-  std::string unescaped_;
+  std::string decoded_;
   std::string error_;
 };
 
