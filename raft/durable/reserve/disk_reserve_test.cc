@@ -56,7 +56,7 @@ struct Volume {
 
 struct Machine {
   std::vector<Volume> volumes;  // A path belongs to the last one that fits.
-  std::string write_error;      // If not empty, every write fails with it.
+  Result<void> write_result;    // If an error, every write fails with it.
   int writes = 0;
   int syncs = 0;
   int preallocations = 0;  // That succeeded, of files other than the reserve.
@@ -81,16 +81,12 @@ class SmallFiles : public PosixFileSystem {
   Result<void> Write(FileHandle file, uint64_t offset,
                      std::string_view bytes) override {
     ++machine_.writes;
-    if (!machine_.write_error.empty()) {
-      return Fail(ErrorCode::kIo, machine_.write_error);
-    }
+    if (!machine_.write_result) return machine_.write_result;
     if (!Fits(file, offset + bytes.size())) return NoSpace("write");
     return PosixFileSystem::Write(file, offset, bytes);
   }
   Result<void> Preallocate(FileHandle file, uint64_t size) override {
-    if (!machine_.write_error.empty()) {
-      return Fail(ErrorCode::kIo, machine_.write_error);
-    }
+    if (!machine_.write_result) return machine_.write_result;
     if (!Fits(file, size)) return NoSpace("allocate space for");
     if (!paths_[file].ends_with(kReserveFile)) ++machine_.preallocations;
     return Truncate(file, std::max(size, Size(file).value()));
@@ -252,7 +248,7 @@ TEST_F(DiskReserveTest, RepeatsNeitherASyncNorAWriteWithAnotherError) {
   ASSERT_FALSE(synced);
   EXPECT_EQ(machine.syncs, 1);
   machine.writes = 0;
-  machine.write_error = "cannot write f: Input/output error";
+  machine.write_result = Fail(ErrorCode::kIo);
   EXPECT_FALSE(Write(1));
   EXPECT_EQ(machine.writes, 1);
   EXPECT_EQ(Reserved(), whole);
@@ -398,9 +394,9 @@ TEST_F(DiskReserveTest, AStartWithoutRoomForACopyOfATornTailWarns) {
 TEST_F(DiskReserveTest, APreallocationIgnoresOnlyALackOfSpace) {
   const FileHandle file =
       files->Open(root + "/log/segment", OpenMode::kCreate).value();
-  machine.write_error = "Input/output error";
+  machine.write_result = Fail(ErrorCode::kIo);
   EXPECT_FALSE(files->Preallocate(file, kMiB));
-  machine.write_error = NoSpace("allocate space for").error().Text();
+  machine.write_result = NoSpace("allocate space for");
   EXPECT_TRUE(files->Preallocate(file, kMiB));
   EXPECT_EQ(files->Size(file), kMiB);
 }

@@ -161,6 +161,7 @@ TEST_F(TlsTest, BelievesNoServerWhoseCertificateIsWrong) {
     const auto read = ReadWith(own);
     ASSERT_FALSE(read.has_value()) << files.certificate;
     EXPECT_EQ(read.error().code, ErrorCode::kIo);
+    EXPECT_EQ(read.error().cause, ErrorCause::kTlsHandshake);
     EXPECT_FALSE(opened_.Take());
     loop_.RunAndWait([this] { listener_.reset(); });
   }
