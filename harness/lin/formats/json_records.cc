@@ -21,15 +21,23 @@ namespace {
 constexpr unsigned kJsonFlags =
     rapidjson::kParseInsituFlag | rapidjson::kParseNumbersAsStringsFlag;
 
+// RapidJSON copies its own stream type for each token, which makes the parsing
+// of short tokens take half as long again. It does not copy a derived type.
+struct JsonInput : rapidjson::InsituStringStream {
+  using GenericInsituStringStream::GenericInsituStringStream;
+};
+
 // Turns RapidJSON's events into values. The outermost value ends up as the only
 // one in `elements`.
 class Builder
     : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, Builder> {
  public:
   // With `fields`, the members of the outermost object go there instead.
-  Builder(lin::Values& values, std::vector<lin::Value>& elements,
-          std::vector<Field>* fields, int depth_max)
-      : values_(values),
+  Builder(const JsonInput& input, lin::Values& values,
+          std::vector<lin::Value>& elements, std::vector<Field>* fields,
+          int depth_max)
+      : input_(input),
+        values_(values),
         elements_(elements),
         fields_(fields),
         depth_max_(depth_max) {
@@ -41,7 +49,9 @@ class Builder
 
   bool Null() { return Add(lin::kNil); }
   bool Bool(bool is) { return Add(values_.Literal(is ? "true" : "false")); }
-  bool RawNumber(const char* begin, size_t size, bool) {
+  bool RawNumber(const char*, size_t size, bool) {
+    // The first argument is right only for a stream that RapidJSON copies.
+    const char* const begin = input_.src_ - size;
     lin::Value integer = 0;
     const auto [end, error] = std::from_chars(begin, begin + size, integer);
     if (end != begin + size) {
@@ -97,6 +107,7 @@ class Builder
     return true;
   }
 
+  const JsonInput& input_;
   lin::Values& values_;
   std::vector<lin::Value>& elements_;  // Of all open collections.
   std::vector<Field>* const fields_;
@@ -206,10 +217,9 @@ raft::Result<bool> JsonRecords::Find(Record& record) {
 
 raft::Result<void> JsonRecords::Parse(Record& record) {
   const bool is_vector = *at_ == '[';
-  Builder builder(values_, elements_, is_vector ? nullptr : &record.fields,
-                  options_.depth_max);
-  rapidjson::InsituStringStream input(copy_.data() + copy_.size() -
-                                      (end_ - at_));
+  JsonInput input(copy_.data() + copy_.size() - (end_ - at_));
+  Builder builder(input, values_, elements_,
+                  is_vector ? nullptr : &record.fields, options_.depth_max);
   const rapidjson::ParseResult parsed =
       rapidjson::Reader().Parse < kJsonFlags |
       rapidjson::kParseStopWhenDoneFlag > (input, builder);
@@ -228,8 +238,8 @@ raft::Result<void> JsonRecords::Parse(Record& record) {
 raft::Result<lin::Value> ParseJson(std::string_view text, lin::Values& values) {
   std::string copy(text);
   std::vector<lin::Value> elements;
-  Builder builder(values, elements, nullptr, kDepthMax);
-  rapidjson::InsituStringStream input(copy.data());
+  JsonInput input(copy.data());
+  Builder builder(input, values, elements, nullptr, kDepthMax);
   if (rapidjson::Reader().Parse<kJsonFlags>(input, builder).IsError()) {
     return Bad("expected one JSON value");
   }
