@@ -188,7 +188,7 @@ int Run(int argc, char** argv) {
       "    kv put color blue\n"
       "    kv --servers http://127.0.0.1:9121 get color\n");
   app.name("kv")->fallthrough()->require_subcommand(0, 1);
-  app.set_help_all_flag("--help-all", "also list the options of each command");
+  app.set_help_flag("-h,--help,--help-all", "print this help");
   app.option_defaults()->always_capture_default();
   app.get_formatter()->label("UINT", "NUMBER");
   app.footer(
