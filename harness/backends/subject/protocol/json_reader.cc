@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 #include <iterator>
+#include <memory>
 #include <nlohmann/json.hpp>
 #include <system_error>
 #include <utility>
@@ -99,7 +100,7 @@ class JsonReader::Parser final : public nlohmann::json::json_sax_t {
   }
   bool Close() {
     Value& value = out_.values_[open_.back()];
-    value = {{value.text.data(), text_.data() + read_}, out_.values_.size()};
+    value = {{value.text.begin(), text_.begin() + read_}, out_.values_.size()};
     open_.pop_back();
     done_ = read_;
     return true;
@@ -151,9 +152,10 @@ void JsonReader::Tuple(size_t count, std::string_view shape) {
 int64_t JsonReader::Integer(int64_t least) {
   if (Null()) return 0;
   const std::string_view text = Skip();
-  const char* const end = text.data() + text.size();
+  const char* const begin = std::to_address(text.begin());
+  const char* const end = begin + text.size();
   int64_t value = 0;
-  const auto parsed = std::from_chars(text.data(), end, value);
+  const auto parsed = std::from_chars(begin, end, value);
   if (parsed.ec == std::errc() && parsed.ptr == end && value >= least &&
       value < int64_t{1} << 53) {
     return value;
