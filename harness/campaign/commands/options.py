@@ -75,7 +75,7 @@ def add_minimize_for(parser):
                         "subject (default: 30s)")
 
 
-def parser_of_campaigns(description, common, usual="1m"):
+def parser_of_campaigns(description, common="", usual="1m"):
     """`common` adds to the options of --help. `usual` is the default time."""
     parser = Parser(
         called.CAMPAIGN, description,
