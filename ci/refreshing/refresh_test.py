@@ -33,7 +33,8 @@ SCRIPTS = {
   aquery*) echo '{"actions": [{"arguments": ["out/link", "-o", "bazel-bin/harness/raftproof"]}]}'
 esac""",
     "out/link": '/bin/cp out/switched "$2"',
-    "out/switched": f'[ "$RAFTPROOF_MUTANTS" = ,votes_for_any_log, ] && exec "{MUTANT}" "$@"',
+    "out/switched": f'[ "$RAFTPROOF_MUTANTS" = ,votes_for_any_log, ] && exec "{MUTANT}" "$@"\n'
+                    f'exec "{LIBRARY}" "$@"',
     "bazel-bin/harness/raftproof": f'exec "{LIBRARY}" "$@"',
     "bazel-bin/harness/run/rewrite_golden": 'echo core >"$BUILD_WORKSPACE_DIRECTORY/corpus/golden.txt"',
     "bazel-bin/harness/node_sim/print_golden": "echo node",

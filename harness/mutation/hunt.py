@@ -26,6 +26,7 @@ from harness.mutation.mutant_programs import NoReport
 from harness.support import children, command_line, locks, token_mutants, units
 from harness.support.building import Failed
 from harness.support.paths import ROOT
+from harness.support.stored_traces import Unreadable
 
 DETAILS = """\
 The mutants of corpus/bugs/ are searched for one at a time, with the options of `raftproof run`
@@ -131,7 +132,7 @@ def main() -> None:
         sys.exit(hunt_at_random(options) if options.random else hunt_by_name(options))
     except Unknown as error:
         parser.exit(2, f"ci/hunt: {error}\n")
-    except (Failed, NoReport, Refused) as error:
+    except (Failed, NoReport, Refused, Unreadable) as error:
         sys.exit(f"ci/hunt: {error}")
 
 
