@@ -226,9 +226,10 @@ def write_0_7_0(programs: Programs, scratch: pathlib.Path, out: pathlib.Path) ->
 
 
 def chaos(programs: Programs, code: int, out: pathlib.Path, *options: Word) -> str:
-    """Runs `chaos --server` on kv_server in a checkout of 0.8.0, and returns its output."""
+    """Runs `chaos --server` on kv_server, and returns its output."""
+    (runner,) = programs.checkout.glob("ci/**/run_module.sh")  # A release may have it elsewhere.
     return programs.expect(
-        code, "ci/run_module.sh", "harness.chaos.chaos", programs.path("kv_server").resolve(),
+        code, str(runner), "harness.chaos.chaos", programs.path("kv_server").resolve(),
         programs.path("raftproof").resolve(), "--server", "kv_server", "--out", out,
         *options).stdout
 
