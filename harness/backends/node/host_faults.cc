@@ -89,7 +89,9 @@ bool NodeHost::Inject(const Action& action) {
     case NodeFault::kUnreadableSnapshot:
       return disk_.BreakSnapshot(/*one_byte=*/node_fault::kPart(action) == 1);
     case NodeFault::kRottedSnapshot:
-      return disk_.RotSnapshot(node_fault::kBit(action));
+      if (!disk_.RotSnapshot(node_fault::kBit(action))) return false;
+      run_.damaged_snapshots.insert(disk_.NewestSnapshot());
+      return true;
     case NodeFault::kUnreadableSegment:
       return disk_.BreakSegment(node_fault::kSegment(action));
     case NodeFault::kDamagedChunk:

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "harness/action/backend/backend.h"
@@ -78,6 +79,8 @@ struct RunState {
   // The largest snapshot that each node has written or restored. It outlives a
   // process, because a state on disk restarts without a Restore.
   std::map<raft::NodeId, uint64_t> snapshot_bytes;
+  // The index of each snapshot in whose file the simulator has flipped a bit.
+  std::set<raft::Index> damaged_snapshots;
   ChunkCounts chunks;
 };
 

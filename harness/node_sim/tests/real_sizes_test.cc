@@ -108,6 +108,18 @@ TEST(LargeState, SomeNodeInstallsASnapshotOf2Megabytes) {
   EXPECT_FALSE(Misses(result, "snapshot installed"));
 }
 
+TEST(LargeState, ASnapshotAboveTheDefaultChunkSizeIsSentInChunks) {
+  const SimulationResult result =
+      Simulate(Digesting({.snapshot = 4'200'000}),
+               {.runs = 6,
+                .steps = 300,
+                .set = {"snapshot_chunk_bytes=4194304", "identity=checked",
+                        "snapshot_every=1", "log_kept=0", "log_kept_max=0"},
+                .calls_first = false});
+  EXPECT_TRUE(result);
+  EXPECT_FALSE(Misses(result, "snapshot installed"));
+}
+
 // Each transfer has 400 chunks.
 TEST(LargeState, ATransferThatAdvancesIsProgress) {
   const SimulationResult result =

@@ -1,7 +1,9 @@
 #include "harness/backends/node/checks/bounds.h"
 
 #include <algorithm>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -15,11 +17,24 @@
 namespace harness::node_sim {
 namespace {
 
-bool IsReceivedFile(const std::string& name) {
+// Returns the snapshot whose chunks a node collects in the file `name`.
+std::optional<raft::EntryId> ParseReceivedFileName(std::string_view name) {
   constexpr raft::EntryId kAny = {.term = 1, .index = 1};
-  const std::string suffix = raft::durable::ReceivedFileName(kAny).substr(
-      raft::durable::SnapshotFileName(kAny).size());
-  return name.ends_with(suffix);
+  const auto end = raft::durable::ParseSnapshotFileName(
+      name.substr(0, raft::durable::SnapshotFileName(kAny).size()));
+  if (!end || name != raft::durable::ReceivedFileName(*end)) return {};
+  return end;
+}
+
+// A snapshot is sent in chunks if it is larger than one, or if its sender
+// cannot load it because its file is damaged.
+bool MayBeChunked(const RunState& run, std::optional<raft::EntryId> end) {
+  const auto is_large = [](const auto& of_node) {
+    return of_node.second > kWholeSnapshots;
+  };
+  return end && (run.settings.snapshot_chunk_bytes != kWholeSnapshots ||
+                 std::ranges::any_of(run.snapshot_bytes, is_large) ||
+                 run.damaged_snapshots.contains(end->index));
 }
 
 }  // namespace
@@ -59,15 +74,15 @@ void Bounds::CheckIdle() {
 // A transfer in chunks keeps its file open: one for each peer, and one that is
 // received. Each kind of file has its own bound, so that a single leak shows.
 void Bounds::CheckOpenFiles() {
-  const bool chunks = run_.settings.snapshot_chunk_bytes != kWholeSnapshots;
   uint64_t segments = run_.settings.open_segments_max;
-  uint64_t sent = chunks ? run_.settings.setup.total() - 1 : 0;
-  uint64_t received = chunks ? 1 : 0;
+  uint64_t sent = run_.settings.setup.total() - 1;
+  uint64_t received = 1;
   uint64_t synced = run_.settings.detects_lost_tail;
   for (const auto& [handle, name] : disk_.open_files()) {
     if ((raft::wal::ParseSegmentName(name) && segments-- > 0) ||
-        (raft::durable::ParseSnapshotFileName(name) && sent-- > 0) ||
-        (IsReceivedFile(name) && received-- > 0) ||
+        (MayBeChunked(run_, raft::durable::ParseSnapshotFileName(name)) &&
+         sent-- > 0) ||
+        (MayBeChunked(run_, ParseReceivedFileName(name)) && received-- > 0) ||
         (name == raft::wal::kSyncedFile && synced-- > 0)) {
       continue;
     }
@@ -81,7 +96,6 @@ void Bounds::CheckOpenFiles() {
 
 void Bounds::CheckFiles() {
   Events& events = run_.events;
-  const bool chunks = run_.settings.snapshot_chunk_bytes != kWholeSnapshots;
   uint64_t received = 0;
   std::vector<raft::Index> snapshots;
   std::vector<raft::Index> segments;
@@ -92,7 +106,8 @@ void Bounds::CheckFiles() {
       } else if (const auto segment = raft::wal::ParseSegmentName(name)) {
         segments.push_back(segment->index);
       } else if (name.ends_with(".tmp") &&
-                 (!chunks || !IsReceivedFile(name) || ++received > 1)) {
+                 (!MayBeChunked(run_, ParseReceivedFileName(name)) ||
+                  ++received > 1)) {
         events.Violate(kResourcesAreBounded, "temporary_file",
                        "node {} is idle and has left the file {}/{}", node_,
                        directory, name);
