@@ -28,11 +28,16 @@ bool HasQuorum(const raft::ConfState& membership, uint64_t mask) {
          (outgoing.empty() || IsQuorum(outgoing, mask));
 }
 
-// Lets a node hand out what it has to say; false if something falls.
-bool DoAllWork(World& world, raft::NodeId id, Doer& doer) {
+// Lets a node hand out what it has to say; false if something falls. `passed`
+// gets the memberships that the node uses on the way.
+bool DoAllWork(World& world, raft::NodeId id, Doer& doer, Memberships& passed) {
   for (int i = 0; i < 1000; ++i) {
     const std::optional<Verb> work = OldestWork(world.replica(id));
     if (!work) return true;
+    const auto used = world.replica(id).NodeMembership();
+    if (used && (passed.empty() || passed.back() != *used)) {
+      passed.push_back(*used);
+    }
     if (doer.Apply(world, {.verb = *work, .node = id})) return false;
   }
   return false;
@@ -63,8 +68,9 @@ bool OthersShowTheRest(const World& world, const Replica& replica) {
 }
 
 // Of all nodes, those included that are down now. Nothing if there may be
-// others that no node has applied.
-std::optional<Memberships> MembershipsOf(const World& world, Doer& doer) {
+// others that no node has applied. `passed` is as for DoAllWork, by id - 1.
+std::optional<Memberships> MembershipsOf(const World& world, Doer& doer,
+                                         std::vector<Memberships>& passed) {
   if (world.network.CarriesChange()) return std::nullopt;
   World all = world;
   const uint64_t total = all.setup().total();
@@ -77,7 +83,7 @@ std::optional<Memberships> MembershipsOf(const World& world, Doer& doer) {
       return std::nullopt;
     }
     if (doer.Apply(all, {.verb = Verb::kRestart, .node = id}) ||
-        !DoAllWork(all, id, doer)) {
+        !DoAllWork(all, id, doer, passed[id - 1])) {
       return std::nullopt;
     }
   }
@@ -228,11 +234,12 @@ Outside ChooseOutside(const World& world, const SettleOption& option,
   const bool guesses =
       !world.can(Capability::kValues) && world.counts().changes != 0;
   if (guesses && !world.can(Capability::kLog)) return outside;
-  const std::optional<Memberships> memberships =
-      world.can(Capability::kValues) ? MembershipsOf(world, doer)
+  const uint64_t total = world.setup().total();
+  std::vector<Memberships> passed(total);
+  std::optional<Memberships> memberships =
+      world.can(Capability::kValues) ? MembershipsOf(world, doer, passed)
                                      : ShownMemberships(world);
   if (!memberships) return outside;
-  const uint64_t total = world.setup().total();
   uint64_t core = (uint64_t{1} << total) - 1;
   for (raft::NodeId id = total; id >= 1; --id) {
     const Fault wish = WishFor(world, option, id);
@@ -247,6 +254,13 @@ Outside ChooseOutside(const World& world, const SettleOption& option,
     core = fewer;
     outside.faults[id - 1] = wish;
     outside.guessed = guesses;
+  }
+  // A node with a stalled disk may never finish its work, and then leads by an
+  // earlier membership.
+  for (raft::NodeId id = 1; id <= total; ++id) {
+    if (outside.faults[id - 1] < Fault::kStalled) continue;
+    memberships->insert(memberships->end(), passed[id - 1].begin(),
+                        passed[id - 1].end());
   }
   MakeFair(world, *memberships, outside);
   return outside;
