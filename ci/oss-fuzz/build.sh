@@ -19,7 +19,9 @@ trap 'bazel shutdown' EXIT
 # and finds only archives there: the programs must run with libc alone.
 tools=$WORK/tools
 mkdir -p "$tools" "$OUT"
-printf '#!/bin/sh\nexec %q "$@"\n' "$(command -v "$CXX")" >"$tools/clang-19"
+# The compiler finds its headers relative to its folder, which /bin may only link to.
+compiler=$(realpath "$(dirname "$(command -v "$CXX")")")/${CXX##*/}
+printf '#!/bin/sh\nexec %q "$@"\n' "$compiler" >"$tools/clang-19"
 chmod +x "$tools/clang-19"
 for name in crypto ssl stdc++; do
   ln -sf "$("$CXX" -print-file-name="lib$name.a")" "$tools/"
