@@ -99,12 +99,13 @@ class Build:
         self.plan = build_and_plan(self.labels, config)
         self.folder = pathlib.Path(tempfile.mkdtemp())
         weakref.finalize(self, shutil.rmtree, self.folder, ignore_errors=True)
-        # Bazel's next build removes the links to the toolchains that it does not use.
         self._root = self.folder / "root"
-        (self._root / "external").mkdir(parents=True)
-        for entry in (*self.plan.root.iterdir(), *self.plan.root.glob("external/*")):
-            if (link := self._root / entry.relative_to(self.plan.root)).name != "external":
-                link.symlink_to(entry.resolve())
+        self._root.mkdir()
+        # Bazel's next build removes the links to the toolchains that it does not use.
+        (self._root / "external").symlink_to(self.plan.root / "../../external")
+        for entry in self.plan.root.iterdir():
+            if entry.name != "external":
+                (self._root / entry.name).symlink_to(entry.resolve())
         self.units: dict[str, Command] = {}  # By each source file that it compiles.
         for command in self.plan.compiles:
             source = command.value_of("-c")
