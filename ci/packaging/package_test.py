@@ -21,12 +21,12 @@ import zlib
 
 import yaml
 
+from ci.checks.compat import campaign_store
+from ci.checks.compat.releases import FIXTURES
+from ci.checks.slurm.fake import FakeSlurm
 from ci.packaging import installed
 from ci.packaging.sandbox import TIMEOUT_SECONDS, Sandbox
 from ci.refreshing import seeds
-from ci.checks.slurm.fake import FakeSlurm
-from ci.checks.compat import campaign_store
-from ci.checks.compat.releases import FIXTURES
 from harness.support.namespaces import why_not_supervised
 from harness.support.paths import ROOT
 from harness.support.toolchain import tool

@@ -3,10 +3,10 @@
 import pathlib
 import tempfile
 
-from ci.refreshing.changes import Changes
-from harness.campaign.build import SERVER_SIMULATION
 from ci.checks.compat import replays
 from ci.checks.compat.programs import Programs
+from ci.refreshing.changes import Changes
+from harness.campaign.build import SERVER_SIMULATION
 from harness.mutation.mutant_programs import LABEL
 from harness.support import building
 

@@ -8,9 +8,6 @@ import shutil
 import tempfile
 import unittest
 
-from harness.campaign.tests import forked
-from harness.chaos.supervised import trace as chaos_traces
-from harness.chaos.supervised.description import Description
 from ci.checks.compat import campaign_store, replays, subjects
 from ci.checks.compat.generate import (
     CAMPAIGN_OPTIONS,
@@ -21,6 +18,9 @@ from ci.checks.compat.generate import (
 )
 from ci.checks.compat.programs import under_test
 from ci.checks.compat.releases import FIXTURES
+from harness.campaign.tests import forked
+from harness.chaos.supervised import trace as chaos_traces
+from harness.chaos.supervised.description import Description
 from harness.support.paths import ROOT
 
 V3, V4, V5, V6, V7, V8 = (FIXTURES[f"0.{minor}.0"] for minor in range(3, 9))
