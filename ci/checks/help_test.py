@@ -103,7 +103,7 @@ class HelpTest(unittest.TestCase):
         for command in (*with_subcommands("bank"), ("bank_test",)):
             with self.subTest(command):
                 self.assertNotRegex(output_of(*command, "--help-all"),
-                                    r"subject|adapter|--checkpoint|--inputs|recording|raftproof")
+                                    r"subject|adapter|--checkpoint|recording|raftproof")
         for words in (), ("run",), ("explore",):
             self.assertIn("state machine", output_of("bank", *words, "--help").splitlines()[0])
 

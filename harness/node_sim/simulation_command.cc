@@ -29,8 +29,7 @@ namespace {
 
 // These serve the core, subjects and recordings.
 void RemoveOptionsOfOthers(CLI::App& app) {
-  for (const auto& [command, option] : {std::pair("run", "--inputs"),
-                                        {"explore", "--jobs"},
+  for (const auto& [command, option] : {std::pair("explore", "--jobs"),
                                         {"explore", "--without-memo"},
                                         {"explore", "--checkpoint"},
                                         {"explore", "--checkpoint-every"},

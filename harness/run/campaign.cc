@@ -3,13 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <fstream>
 #include <mutex>
 #include <thread>
 #include <utility>
 
 #include "harness/run/run.h"
-#include "harness/strategy/bytes.h"
 #include "harness/trace/trace.h"
 #include "harness/trace/watchdog.h"
 
@@ -137,7 +135,6 @@ class Campaign {
     while (const auto seed = NextSeed()) {
       RunSpec run = spec_.first;
       run.seed = *seed;
-      run.keeps_actions = !spec_.inputs.empty();
       run.looks = spec_.first.looks && Discovery::Looks(*seed);
       if (spec_.guide && run.parent == nullptr) {
         const std::scoped_lock lock(mutex_);
@@ -148,14 +145,6 @@ class Campaign {
       const raft::Result<RunResult> result =
           RunIn(spec_.backends.IsOccasional(*seed) ? occasional : usual, run);
       if (!result) return Fail(result.error());
-      if (!spec_.inputs.empty() &&
-          result->capabilities.Has(Capability::kValues)) {
-        const auto stored = StoreAsInput(spec_.inputs, run, *result);
-        if (!stored) {
-          return Fail(
-              {raft::ErrorCode::kIo, "--inputs: " + stored.error().detail});
-        }
-      }
       Add(run, *result, Since(began));
     }
   }
@@ -204,9 +193,8 @@ class Campaign {
     if (!watchdog) return;
     watchdog->Watch(
         "the run",
-        spec_.command_of
-            ? spec_.command_of(run)
-            : ReproduceCommand(run, spec_.inputs, spec_.watchdog_seconds),
+        spec_.command_of ? spec_.command_of(run)
+                         : ReproduceCommand(run, spec_.watchdog_seconds),
         spec_.watchdog_seconds.value_or(DefaultWatchdogSeconds(run.steps)));
   }
 
@@ -356,26 +344,6 @@ raft::Result<CampaignResult> RunCampaign(
     const std::function<void(const Fallen&)>& on_fallen,
     const std::function<void(const CampaignResult&)>& on_progress) {
   return Campaign(spec, on_fallen, on_progress).Run();
-}
-
-raft::Result<bool> StoreAsInput(const std::string& folder, const RunSpec& run,
-                                const RunResult& done) {
-  constexpr size_t kMost = (kScheduleMost - kHeaderSize) / kRecordSize;
-  Trace beginning;
-  beginning.setup = done.setup;
-  beginning.actions.assign(
-      done.actions.begin(),
-      done.actions.begin() +
-          static_cast<ptrdiff_t>(std::min(kMost, done.actions.size())));
-  const raft::Result<std::string> bytes = ToBytes(beginning);
-  if (!bytes) return false;
-  const std::string path =
-      fmt::format("{}/{}-{}", folder, done.strategy, run.seed);
-  std::ofstream file(path, std::ios::binary);
-  file << *bytes;
-  file.close();
-  if (!file) return raft::Fail(raft::ErrorCode::kIo, path);
-  return true;
 }
 
 }  // namespace harness

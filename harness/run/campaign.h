@@ -39,8 +39,6 @@ struct CampaignSpec {
   uint64_t runs = 0;                  // 0: no limit.
   uint64_t actions = 0;               // No new run after so many. 0: no limit.
   std::chrono::milliseconds time{0};  // 0: no limit.
-  // Where the beginnings of runs are stored as fuzzers' inputs; empty: nowhere.
-  std::string inputs;
   uint64_t jobs = 1;             // Threads; at least 1.
   bool until_violation = false;  // The first one ends it.
   // Set from outside to end it early; what was found is kept.
@@ -119,12 +117,5 @@ raft::Result<CampaignResult> RunCampaign(
     const CampaignSpec& spec,
     const std::function<void(const Fallen&)>& on_fallen,
     const std::function<void(const CampaignResult&)>& on_progress);
-
-// Stores the beginning of a run in a folder, as long as such inputs may be; the
-// file is named by strategy and seed. `done` must have its actions. Returns
-// whether bytes can say it: if not, nothing is stored. kIo if it cannot be
-// written.
-raft::Result<bool> StoreAsInput(const std::string& folder, const RunSpec& run,
-                                const RunResult& done);
 
 }  // namespace harness

@@ -13,7 +13,6 @@
 #include "harness/flags/wrap.h"
 #include "harness/run/discovery.h"
 #include "harness/run/expected.h"
-#include "harness/run/sights.h"
 #include "harness/strategy/pct.h"
 #include "invariants/subject_invariants.h"
 #include "raft/base/version.h"
@@ -269,16 +268,13 @@ nlohmann::json ViolationsOf(const CampaignReport& report) {
   return violations;
 }
 
-// Features by their names, or their numbers in hexadecimal digits.
+// Features by their numbers in hexadecimal digits.
 nlohmann::json JsonOf(const Discovery& discovery) {
   nlohmann::json seeds = nlohmann::json::object();
   for (const auto& [feature, lowest] : discovery.seeds()) {
-    const std::string name = NameOf(feature);
-    seeds[name.empty() ? fmt::format("{:x}", feature) : name] = lowest;
+    seeds[fmt::format("{:x}", feature)] = lowest;
   }
-  return {{"runs", discovery.runs()},
-          {"seeds", seeds},
-          {"settings", Settings()}};
+  return {{"runs", discovery.runs()}, {"seeds", seeds}};
 }
 
 // Campaigns in many parts add up `actions`, and fail if the sum is `enough` for

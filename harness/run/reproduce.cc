@@ -8,7 +8,7 @@
 
 namespace harness {
 
-std::string ReproduceCommand(const RunSpec& run, const std::string& inputs,
+std::string ReproduceCommand(const RunSpec& run,
                              std::optional<double> watchdog_seconds) {
   std::string command =
       fmt::format("{} run --seed {} --runs 1", ShellWord(Called()), run.seed);
@@ -28,7 +28,6 @@ std::string ReproduceCommand(const RunSpec& run, const std::string& inputs,
   if (run.guided) command += " --guided";
   if (run.parent) command += " --vary " + ShellWord(ToText(*run.parent));
   if (run.looks) command += " --discovery";
-  if (!inputs.empty()) command += " --inputs " + ShellWord(inputs);
   if (watchdog_seconds) {
     command += fmt::format(" --watchdog {}", *watchdog_seconds);
   }

@@ -10,7 +10,6 @@
 #include "harness/action/host.h"
 #include "harness/action/host_parts.h"
 #include "harness/action/look_at.h"
-#include "harness/run/sights.h"
 #include "harness/strategy/strategies.h"
 #include "harness/trace/end_of_run.h"
 #include "harness/trace/replay.h"
@@ -172,7 +171,6 @@ std::optional<invariants::Violation> Runner::Step(World& world,
     world.host->Fit(world, actions_.back());
     DrawDelay(world, actions_.back());
   }
-  if (looks_) AddMeeting(world, actions_.back(), seen_);
   return applier_.Apply(world, actions_.back());
 }
 
@@ -274,7 +272,7 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
   actions_.clear();
   seen_.clear();
   FeatureWatch watch;
-  looks_ = spec.looks && !is_coarse;
+  const bool looks = spec.looks && !is_coarse;
   applier_.audits = spec.audits;
   applier_.interrupted = interrupted;
   while (spec.from != nullptr && !result.violation &&
@@ -295,13 +293,8 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
       break;
     }
     if (world.filter.ended()) break;
-    if (looks_) Look(world, watch);
+    if (looks) Look(world, watch);
   }
-  if (looks_) {
-    AddPairs(setup, seen_);
-    AddPairs(world.record.milestones, seen_);
-  }
-  std::erase_if(seen_, [](Feature feature) { return !IsCounted(feature); });
   SortUnique(seen_);
   result.features = seen_;
   result.scheduled_goals = GoalsAfter(prefix, world.record);

@@ -68,9 +68,8 @@ struct RunResult {
   std::vector<Action> actions;
   bool cut_short = false;  // It was interrupted before it was over.
   // What nodes, messages in flight and milestones looked like after any of the
-  // steps (shape.h), and what sights.h says, each once and in order. Of nodes
-  // one look in 64 only, and of whole worlds none: a list of all that campaigns
-  // see must stay short.
+  // steps (shape.h), each once and in order. Of nodes one look in 64 only, and
+  // of whole worlds none: a list of all that campaigns see must stay short.
   std::vector<Feature> features;
   bool hung = false;  // See Backend::hung.
   // Set for a runner's first run with this violation and, where minimization is
@@ -115,7 +114,6 @@ class Runner {
   // By signature, the actions of the shortest run that was repeated.
   std::map<std::string, size_t> shortest_;
   Applier applier_;
-  bool looks_ = false;
   std::vector<Feature> seen_;  // With doubles, now and then without.
   std::vector<Action> actions_;
 };
@@ -145,9 +143,9 @@ RunSpec MeasuringRun(const RunSpec& run);
 raft::Result<Cluster> DrawCluster(const Backend& backend, const RunSpec& spec,
                                   Random& random);
 
-// Returns a shell command that executes exactly `run`. `inputs` and
-// `watchdog_seconds` are the values of --inputs and --watchdog, or empty.
-std::string ReproduceCommand(const RunSpec& run, const std::string& inputs,
+// Returns a shell command that executes exactly `run`. `watchdog_seconds` is
+// the value of --watchdog, or empty.
+std::string ReproduceCommand(const RunSpec& run,
                              std::optional<double> watchdog_seconds);
 
 }  // namespace harness

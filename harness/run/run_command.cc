@@ -62,7 +62,7 @@ std::string CommandOf(const Options& options, const Fallen& fallen) {
   RunSpec run = options.spec.first;
   run.seed = fallen.seed;
   run.parent = fallen.parent;
-  return ReproduceCommand(run, "", options.spec.watchdog_seconds) +
+  return ReproduceCommand(run, options.spec.watchdog_seconds) +
          SubjectArguments(options.subject, options.spec);
 }
 
@@ -351,7 +351,7 @@ void AddRunCommand(CLI::App& app, int& exit_code,
   run->add_option("--jobs", spec.jobs, "number of threads")
       ->capture_default_str()
       ->check(CLI::Range(uint64_t{1}, uint64_t{256}));
-  CLI::Option* subject = options->subject.AddTo(*run, backends);
+  options->subject.AddTo(*run, backends);
   run->add_option("--nodes", options->nodes, "initial voters")
       ->check(CLI::Range(uint64_t{1}, uint64_t{9}));
   run->add_option("--set", spec.first.pinned, 
@@ -381,16 +381,11 @@ void AddRunCommand(CLI::App& app, int& exit_code,
   run->add_flag("--counters", options->counters,
                 "also print all counters; `explain` describes them");
   run->add_flag("--json", options->json, "print the report as one JSON object");
-  run->add_option("--inputs", spec.inputs,
-                  "save a prefix of each run in this directory as input for "
-                  "the schedule fuzzers, if their format can encode it")
-      ->check(CLI::ExistingDirectory);
   run->add_flag(
       "--discovery", spec.first.looks,
-      "record the coverage features of one run in 16 in the JSON report");
+      "record the abstract states of one run in 16 in the JSON report");
   options->guide.AddTo(*run);
   options->subject.AddWatchdogTo(*run);
-  subject->excludes("--inputs");
   run->add_option(
          "--from", options->start.from,
          "begin each run with the cluster and the actions of this trace")

@@ -59,6 +59,16 @@ struct Node {
 
 using Nodes = raft::InlineVector<Node, kNodesInline>;
 
+// 0 voter, 1 learner, 2 neither; 3 more in a joint configuration.
+// REQUIRES: it is up.
+uint64_t MembershipOf(const Member& replica) {
+  const raft::Configuration& members = replica.configuration();
+  const uint64_t part = members.voters.Contains(replica.id())            ? 0
+                        : raft::Contains(members.learners, replica.id()) ? 1
+                                                                         : 2;
+  return part + (members.voters.joint() ? 3 : 0);
+}
+
 Node NodeOf(const Member& replica) {
   if (!replica.up()) return {replica.id(), {}, {}};
   return {replica.id(), replica.View(), replica.LastEntry(),
@@ -288,14 +298,6 @@ class MilestoneWatch {
 };
 
 }  // namespace
-
-uint64_t MembershipOf(const Member& replica) {
-  const raft::Configuration& members = replica.configuration();
-  const uint64_t part = members.voters.Contains(replica.id())            ? 0
-                        : raft::Contains(members.learners, replica.id()) ? 1
-                                                                         : 2;
-  return part + (members.voters.joint() ? 3 : 0);
-}
 
 struct FeatureWatch::Seen {
   Nodes nodes;

@@ -50,8 +50,4 @@ class FeatureWatch {
 // The shape of the whole alone.
 Feature ShapeOf(const World& world);
 
-// 0 voter, 1 learner, 2 neither; 3 more in a joint configuration.
-// REQUIRES: it is up.
-uint64_t MembershipOf(const Member& replica);
-
 }  // namespace harness

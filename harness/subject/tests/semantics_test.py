@@ -270,13 +270,10 @@ class OptionTest(SubjectCase):
         ):
             self.assert_refused(self.search(command, flag), text)
 
-    def test_certification_and_the_fuzzers_refuse_subjects(self):
+    def test_certification_refuses_subjects(self):
         command = "--subject=" + fake({})
-        for arguments in (
-            ("run", command, "--inputs=."),
-            ("minimize", self.script(TICK), command, "--certify"),
-        ):
-            self.assert_refused(self.raftproof(*arguments), "--subject")
+        done = self.raftproof("minimize", self.script(TICK), command, "--certify")
+        self.assert_refused(done, "--subject")
 
     def test_a_missing_capability_makes_its_action_a_no_op(self):
         trace = self.script(
