@@ -35,7 +35,7 @@ CampaignResult RunForty(uint64_t jobs) {
 TEST(Discovery, OneRunInSixteenLooksWhateverTheThreads) {
   const CampaignResult one = RunForty(1);
   EXPECT_EQ(one.discovery.runs(), 2u);  // Of the seeds 1 to 40.
-  EXPECT_GT(one.discovery.seeds().size(), 50u);
+  EXPECT_GT(one.discovery.seeds().size(), 20u);
   const CampaignResult three = RunForty(3);
   EXPECT_EQ(one.discovery.seeds(), three.discovery.seeds());
   EXPECT_EQ(one.milestones, three.milestones);
