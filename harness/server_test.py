@@ -151,12 +151,13 @@ class ServerTest(unittest.TestCase):
         self.install("planted_server")
         self.assertIn("regress", self.campaign(1, "--engines", "server", "--runs", 2).lower())
 
-    def test_only_a_long_campaign_has_the_engine(self):
-        self.assertRegex(self.campaign(0, "--runs", 2), r"Engines not run: .*server")
+    def test_the_default_campaign_has_the_engine_if_its_program_exists(self):
+        self.assertRegex(self.campaign(0, "--runs", 10), r"\n  server +\d+ runs? ")
         long = ("--for", "10m", "--runs", 2, "--set", "nodes=3")
         self.assertNotRegex(self.campaign(0, *long), r"not running the engine server")
         self.campaign(0, "--engines", "strategies,guided,node,server,rapidcheck", "--runs", 9)
         self.server.unlink()
+        self.assertRegex(self.campaign(0, "--runs", 10), r"Engines not run: .*server")
         self.assertIn("not running the engine server: drive=server needs the program",
                       self.campaign(0, *long))
 

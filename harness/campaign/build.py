@@ -72,6 +72,10 @@ def built_program():
     return executable() or built("--config=opt", FOR_CAMPAIGNS)[0]
 
 
+def server_program(program: pathlib.Path) -> pathlib.Path:
+    return program.with_name(program.name + "_server")
+
+
 @functools.cache
 def server_simulation(program: pathlib.Path) -> pathlib.Path:
     """The program that `program` starts for drive=server, which may be missing.
@@ -82,4 +86,4 @@ def server_simulation(program: pathlib.Path) -> pathlib.Path:
             and program in (path.resolve() for path in
                             programs("--config=opt", RAFTPROOF, FOR_CAMPAIGNS))):
         built("--config=opt", f"//harness:{program.name}_server")
-    return program.with_name(program.name + "_server")
+    return server_program(program)

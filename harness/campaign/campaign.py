@@ -15,17 +15,19 @@ import secrets
 import shutil
 import time
 
-from harness.campaign import (attempts, coarse_keys, crashes, falls, firsts,
-                              records, runs, seeds, sightings)
-from harness.campaign.bandit import Shares
+from harness.campaign import (acknowledged, attempts, coarse_keys, crashes, falls,
+                              finish, records, runs, seeds, sightings)
 from harness.campaign.engines.engine import Budget
-from harness.campaign.signals import on_signals
+from harness.campaign.minimizer import Minimizer
+from harness.campaign.shares import Shares, weights_of
+from harness.campaign.signals import on_signals, waiting_for_children
 from harness.campaign.slices import Slice
 
-LOOK_SECONDS = 0.02  # Between two looks at the slices.
+LOOK_SECONDS = 0.2   # Between two looks at the slices, unless one ends.
 SAVE_SECONDS = 30    # Between two records of what was done so far.
 LONGEST = 60         # Of slices, in seconds.
-ROUND_MIN, ROUND_MAX = 4, 20  # Slices of a round, in which engines take turns.
+GROWTH = 1 / 3       # A slice adds this part to the time that its engine has had.
+PARTS_MIN, PARTS_MAX = 4, 20  # Into which a limit on runs or actions is divided.
 
 
 @dataclasses.dataclass
@@ -43,6 +45,7 @@ class Plan:
     has_more_engines: bool = False  # Whether `--engines all` would add any.
     settings: tuple = ()  # Of --set, which the fuzz targets do not take.
     acknowledged: tuple = ()  # Names of violations.
+    minimizes: bool = False   # New violations, while it runs.
 
 
 class Campaign:
@@ -72,13 +75,8 @@ class Campaign:
                   acknowledged=list(plan.acknowledged))
         # A report must see a campaign that is killed before its first results.
         store.add_run(self.record())
-        self.known = self.known_before = store.seen()
-        self.shares = Shares(self.engines, [
-            engine.name for engine in engines if engine.floor_only], {
-            engine.name: engine.reserved for engine in engines
-            if engine.reserved}, [
-            engine.name for engine in engines if engine.reserved_on_average])
-        self.round_slices = min(max(2 * len(engines), ROUND_MIN), ROUND_MAX)
+        self.known = store.seen()
+        self.shares = Shares(weights_of(engines), plan.seconds * plan.jobs)
         used = [interval for run in store.runs().values()
                 for interval in run["seeds"]]
         self.blocks = seeds.Blocks(store.path / "work/seeds" if named else None,
@@ -88,6 +86,7 @@ class Campaign:
         self.done = {"runs": 0, "actions": 0}
         self.actions_on = collections.Counter()  # By backend.
         self.fallen = {}     # What fell here, by name: how often.
+        self.to_minimize = []  # Names of violations, each with its program.
         self.went_outside = False  # Whether a run left the fault model.
         self.stopped = None  # By which signal, or why.
         self.failed = {}     # Engines that died, and a store that was full.
@@ -109,10 +108,16 @@ class Campaign:
     def left(self):
         return self.plan.seconds - self.elapsed()
 
+    def runs_of(self, engine):
+        return self.rows.get(engine.name, {"runs": 0})["runs"]
+
+    def is_done(self, engine):
+        return engine.is_done() or 0 < engine.runs_max <= self.runs_of(engine)
+
     def is_over(self):
         plan = self.plan
         return (self.stopped is not None or self.left() <= 0.2 or
-                all(engine.is_done() for engine in self.engines.values()) or
+                all(map(self.is_done, self.engines.values())) or
                 (plan.runs and self.done["runs"] >= plan.runs) or
                 (plan.actions and self.done["actions"] >= plan.actions) or
                 (plan.until_violation and self.fallen))
@@ -123,30 +128,19 @@ class Campaign:
             at_work.budget.seeds for at_work in self.slices.values()))
         return self.plan.runs - self.done["runs"] - claimed
 
-    def slices_of(self, engine):
-        """How many of its slices make a round. If little time is unreserved,
-        they are shorter, so that every engine still gets a turn."""
-        if engine.starts_slowly and not engine.floor_only:
-            return sum(not one.floor_only for one in self.engines.values())
-        if engine.reserved or self.shares.unreserved >= 0.5:
-            return self.round_slices
-        return round(self.round_slices * 0.5 / self.shares.unreserved)
-
     def slice_seconds(self, engine):
-        """Short at first, so that there is something to see at once."""
-        seconds = self.elapsed() / self.slices_of(engine)
-        if not engine.reserved and not self.shares.spent[engine.name]:
-            # The first turns of all engines fit in the unreserved time.
-            total = (self.elapsed() + self.left()) * self.plan.jobs
-            seconds = min(seconds,
-                          self.shares.unreserved * total / len(self.engines))
-        return min(max(seconds, engine.shortest_seconds), LONGEST, self.left())
+        """Short at first, so that no engine waits long for its turn at an easy
+        bug. Then longer, because each start costs time."""
+        spent = self.shares.spent[engine.name]
+        seconds = spent if engine.starts_slowly else GROWTH * spent / self.plan.jobs
+        return min(seconds, LONGEST)
 
-    def part_of(self, engine, limit, left):
+    def part_of(self, limit, left):
         """A slice's part of a limit on runs or actions. No engine may use up
         the limit before the others have had a turn."""
-        most = limit // self.slices_of(engine) if len(self.engines) > 1 else limit
-        return max(min(left // self.plan.jobs, most), 1)
+        count = len(self.engines)
+        parts = min(max(2 * count, PARTS_MIN), PARTS_MAX) if count > 1 else 1
+        return max(min(left // self.plan.jobs, limit // parts), 1)
 
     def claim(self, engine, slot):
         """Seeds for a slice: those after the last one of its slot."""
@@ -155,35 +149,44 @@ class Campaign:
             first = self.blocks.take()
             end = first + seeds.BLOCK
         self.next_seed[slot] = first, end
-        count = seeds.CLAIM
+        count = engine.runs_max - self.runs_of(engine) if engine.runs_max else seeds.CLAIM
         if self.plan.runs:
-            count = min(self.part_of(engine, self.plan.runs, self.runs_left()),
-                        count)
+            count = min(self.part_of(self.plan.runs, self.runs_left()), count)
         self.note("claim", seeds=[first, first + count])
         return [first, first + count]
 
-    def free_engines(self):
-        """The names of those that can have another slice."""
-        at_work = [busy.engine.name for busy in self.slices.values()]
-        return [name for name, engine in self.engines.items()
-                if not engine.is_done() and (
-                    engine.at_a_time is None or
-                    at_work.count(name) < engine.at_a_time)]
-
     def slice_lengths(self):
-        """The seconds of each engine that may run next. No slice exceeds what
-        is due to its engine, or takes the reserved time of another."""
-        free = {name: self.engines[name] for name in self.free_engines()}
-        unclaimed = self.left() * self.plan.jobs - sum(
-            max(busy.budget.seconds - busy.seconds(), 0)
-            for busy in self.slices.values())
-        dues = self.shares.dues(unclaimed)
-        allowed = {name: self.shares.allowance(name, unclaimed) for name in free}
-        # Slices overrun, so the reserved parts may no longer fit exactly.
-        least = min(max(allowed.values(), default=0), 0)
-        return {name: min(self.slice_seconds(engine),
-                          max(min(allowed[name], dues[name]), engine.shortest_seconds))
-                for name, engine in free.items() if allowed[name] >= least}
+        """The seconds of each engine that may run next. Only the shortest slice
+        may exceed what is due to its engine."""
+        self.shares.retire(name for name, engine in self.engines.items() if self.is_done(engine))
+        at_work = collections.Counter(busy.engine.name for busy in self.slices.values())
+        lengths = {}
+        for name, due in self.shares.dues().items():
+            engine = self.engines[name]
+            # A slice claims all the runs that a limited engine has left.
+            at_a_time = 1 if engine.runs_max else engine.at_a_time
+            if at_a_time is None or at_work[name] < at_a_time:
+                seconds = max(min(self.slice_seconds(engine), due), engine.shortest_seconds)
+                lengths[name] = min(seconds, self.left())
+        return lengths
+
+    def start_minimizer(self, slot):
+        """Returns whether a violation was waiting for it."""
+        while self.to_minimize:
+            name, program = self.to_minimize.pop(0)
+            if not finish.has_story(self.store, name):
+                minimizer = Minimizer(self.store, program, name)
+                self.slices[slot] = Slice(minimizer, minimizer.budget(), self.work / f"slot-{slot}")
+                return True
+        return False
+
+    def end_minimizer(self, slot):
+        """Its time does not count against that of the search."""
+        ended = self.slices.pop(slot)
+        self.began += ended.seconds() / self.plan.jobs
+        if (actions := ended.engine.keep(ended.folder)) is not None:
+            self.watch.minimized(self.store, ended.engine.violation, actions)
+        shutil.rmtree(ended.folder, ignore_errors=True)
 
     def start_slice(self, slot):
         lengths = self.slice_lengths()
@@ -194,8 +197,9 @@ class Campaign:
                        if not self.shares.spent[name]} or lengths
         engine = self.engines[self.shares.next(lengths)]
         actions = self.plan.actions and self.part_of(
-            engine, self.plan.actions, self.plan.actions - self.done["actions"])
-        budget = Budget(lengths[engine.name], self.claim(engine, slot), actions)
+            self.plan.actions, self.plan.actions - self.done["actions"])
+        budget = Budget(lengths[engine.name], self.claim(engine, slot), actions,
+                        until_violation=not self.fallen)
         self.slices[slot] = Slice(engine, budget, self.work / f"slot-{slot}")
 
     def end_slice(self, slot):
@@ -211,11 +215,8 @@ class Campaign:
         end = claimed_end if outcome.end is None else outcome.end
         self.next_seed[slot] = max(end, first), self.next_seed[slot][1]
         seen, new = sightings.changes(self.known, outcome.seen)
-        saw_first = firsts.first_runs(seen, self.known)
         self.known = sightings.join(self.known, seen)
-        grown = outcome.grown + new / max(len(self.known), 1)
-        self.store.add_settings(outcome.settings)
-        names, news = self.keep_falls(ended.engine, outcome.falls, outcome.actions)
+        names = self.keep_falls(ended.engine, outcome.falls, outcome.actions)
         self.actions_on[ended.engine.backend] += outcome.actions
         if what := "a fuzz target" if ended.engine.target else ended.engine.programs and "a property":
             outcome.ineffective = dict.fromkeys(self.plan.settings, f"{what} draws its own settings")
@@ -230,10 +231,10 @@ class Campaign:
             seconds=round(seconds, 3), runs=outcome.runs,
             actions=outcome.actions, new=new + outcome.new,
             replays=outcome.replays, edges=outcome.edges,
-            known=sightings.counts(self.known), looked=outcome.looked,
-            seen=seen, first=saw_first, fell=names,
+            known=[len(self.known)], looked=outcome.looked,
+            seen=seen, fell=names,
             milestones=outcome.milestones, could=outcome.could,
-            backend=ended.engine.backend or outcome.backend, ignored=list(outcome.ignored),
+            backend=outcome.backend or ended.engine.backend, ignored=list(outcome.ignored),
             missing_inputs=outcome.missing_inputs,
             committed=outcome.committed, undecided=outcome.undecided,
             incomplete=list(outcome.incomplete), idle=outcome.idle,
@@ -243,8 +244,7 @@ class Campaign:
             cut_short=bool(ended.finishing and not outcome.died and self.is_over()),
             died=int(bool(outcome.died)))
         runs.add_engine(self.rows, line)
-        self.shares.add(ended.engine.name, ended.seconds(), grown, news,
-                        ended.budget.seconds)
+        self.shares.spent[ended.engine.name] += seconds - ended.budget.seconds
         for what in self.done:
             self.done[what] += getattr(outcome, what)
         if outcome.died:
@@ -264,8 +264,8 @@ class Campaign:
         return outcome
 
     def keep_falls(self, engine, fallen, actions=0):
-        """Returns their names, and how many of them are new here."""
-        names, news = [], 0
+        """Returns their names."""
+        names = []
         for fell in fallen:
             if fell.kind == "schedule" and engine.program and engine.program.tests_user_code:
                 fell.signature = coarse_keys.signature_in(self.store, fell.signature, fell.evidence)
@@ -290,11 +290,14 @@ class Campaign:
                                        fell.exhibit.suffix, fell.story)
             record = self.store.add_fall(record)
             if name not in self.fallen:
-                news += falls.is_news(record, [self.name])
                 self.watch.fell(name, record, falls.state(record, [self.name]))
+                if (self.plan.minimizes and fell.kind == "schedule" and engine.program
+                        and len(self.fallen) < finish.SHORTENED
+                        and not acknowledged.is_listed(record, self.plan.acknowledged)):
+                    self.to_minimize.append((name, engine.program))
             self.fallen[name] = times
             names.append(name)
-        return names, news
+        return names
 
     def save(self):
         """So that others who share the store see it while it runs."""
@@ -310,19 +313,23 @@ class Campaign:
 
     def look(self):
         """Collects what has ended and starts what can start."""
-        over = self.is_over()
-        for slot in range(self.plan.jobs):
-            if slot in self.slices:
-                if self.stopped:
-                    self.slices[slot].stop()
-                elif over:
-                    self.slices[slot].finish()
-                if not self.slices[slot].over():
-                    continue
+        for slot in [slot for slot, busy in self.slices.items() if busy.over()]:
+            if self.stopped:  # The signal may have ended it too.
+                self.slices[slot].stop()
+            if isinstance(self.slices[slot].engine, Minimizer):
+                self.end_minimizer(slot)
+            else:
                 self.end_slice(slot)
-                over = self.is_over()
-            if not over and (not self.plan.runs or self.runs_left() > 0):
-                self.start_slice(slot)
+        for slot in range(self.plan.jobs):
+            if slot not in self.slices:
+                if self.is_over() or self.start_minimizer(slot):
+                    continue
+                if not self.plan.runs or self.runs_left() > 0:
+                    self.start_slice(slot)
+            elif self.stopped:
+                self.slices[slot].stop()
+            elif self.is_over() and not isinstance(self.slices[slot].engine, Minimizer):
+                self.slices[slot].finish()
         if time.monotonic() - self.saved > SAVE_SECONDS:
             self.save()
         self.watch.tick(self)
@@ -331,10 +338,11 @@ class Campaign:
         """Returns the record of the campaign. A full disk ends it with all that
         was kept before."""
         try:
-            with on_signals(self.stop):
+            with on_signals(self.stop), waiting_for_children() as wait:
+                self.look()
                 while self.slices or not self.is_over():
+                    wait(LOOK_SECONDS)
                     self.look()
-                    time.sleep(LOOK_SECONDS)
         except OSError as error:
             self.end_by(error)
         finally:

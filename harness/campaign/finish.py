@@ -13,7 +13,8 @@ from harness.campaign.wording import count
 
 GOOD, RED, REFUSED, UNFIT = 0, 1, 2, 3
 UNTOLD = "Minimization failed.\n"
-SHORTENED = 10  # Falls that one campaign minimizes at most.
+SHORTENED = 10  # Falls that a campaign minimizes while it runs, and at its end.
+SHORT = "short.textproto"
 
 
 def in_order(violations):
@@ -44,22 +45,29 @@ def has_story(store, name):
                             if era_of(path) == era_of(shown[0]))
 
 
+def keep_minimized(store, name, era, report, short):
+    """Stores the result of `minimize --out short`. Returns whether it has one."""
+    if not (report and report.get("story") and short.exists()):
+        return False
+    story = pathlib.Path(report["story"]).read_text(errors="replace")
+    store.add_exhibit(name, short.read_bytes(), ".textproto", story, era)
+    return True
+
+
 def shorten(store, tool, name, record):
     """Minimizes the shortest trace or input of a fall, and tells its story.
     `tool` is the program of schedules, or the engine of an input's target."""
     shown = store.exhibits(name)[0]
     keep = functools.partial(store.add_exhibit, name, era=era_of(shown))
     with tempfile.TemporaryDirectory() as folder:
-        short = pathlib.Path(folder, "short.textproto")
+        short = pathlib.Path(folder, SHORT)
         if record["kind"] != "schedule":
             data = tool.shortened(shown, record["signature"], short)
             keep(data, story=hexdump(data))
             return
         report = tool.minimize(shown, short)
-        if report and report.get("story") and short.exists():
-            story = pathlib.Path(report["story"]).read_text(errors="replace")
-            keep(short.read_bytes(), ".textproto", story)
-        elif not has_story(store, name):  # Or every campaign tries it again.
+        if (not keep_minimized(store, name, era_of(shown), report, short)
+                and not has_story(store, name)):  # Or every campaign tries it again.
             keep(shown.read_bytes(), shown.suffix, UNTOLD)
 
 

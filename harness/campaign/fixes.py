@@ -39,7 +39,8 @@ def replay(program: Any, trace: pathlib.Path, signature: str) -> Status:
         return Status.MASKED
     if report.get("lacks_check"):
         return Status.UNCHECKED
-    return Status.INAPPLICABLE if report["no_ops"] > report["recorded"]["no_ops"] else Status.PASSES
+    is_stale = report["no_ops"] > report["recorded"]["no_ops"] or report.get("original_is_stale")
+    return Status.INAPPLICABLE if is_stale else Status.PASSES
 
 
 def status_of(store: Store, program: Any, engines: Record, name: str, record: Record) -> Status:

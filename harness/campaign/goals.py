@@ -95,7 +95,9 @@ class LeftOut:
             Gap(name, goal, *could)
             for name, backend in sorted(self.backends.items())
             for goal, could in sorted(backend["could"].items(), key=lambda row: goal_order(row[0]))
-            if not backend["milestones"].get(goal) and not (name == EITHER and goal in specific)]
+            if not backend["milestones"].get(goal)]
+        self.gaps = [gap for gap in self.gaps
+                     if gap.is_required or not (gap.backend == EITHER and gap.goal in specific)]
 
     def required(self) -> list[Gap]:
         return [gap for gap in self.gaps if gap.is_required]

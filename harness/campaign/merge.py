@@ -8,9 +8,8 @@ import pathlib
 from harness.campaign import (coverage, falls, guides, inputs, migration,
                               mixed_store, owner, records, seeds, wording)
 from harness.campaign.recover import recover
-from harness.campaign.store import (INPUTS, LIBRARY, SETTINGS, Refused, check_format,
-                                    exhibits_in, has_results, join_settings,
-                                    whole_files)
+from harness.campaign.store import (INPUTS, LIBRARY, Refused, check_format,
+                                    exhibits_in, has_results, whole_files)
 from harness.campaign.subject_name import is_exact, subject_of
 
 
@@ -28,8 +27,7 @@ def merge_records(store, other, is_current):
         store.add_seen(record["seen"])
     for record in read_others(store, other / guides.FOLDER):
         guides.add(store, record)
-    for name, join in ((SETTINGS, join_settings),
-                       ("coverage.json", coverage.join),
+    for name, join in (("coverage.json", coverage.join),
                        ("inputs.json", inputs.join)):
         for record in read_others(store, other, name):
             store.join(name, join, record)

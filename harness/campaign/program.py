@@ -11,7 +11,7 @@ import subprocess
 from typing import Any
 
 from harness.campaign import called, mixed_store, records
-from harness.campaign.build import server_simulation
+from harness.campaign.build import server_program, server_simulation
 from harness.campaign.store import Refused
 from harness.support import stored_traces
 from harness.support.installation import HAS_CHECKOUT, installed_commit
@@ -63,6 +63,8 @@ def last_json(output: bytes) -> Any:
 
 class Program:
     """Raises OSError if there is none, and Refused if it is too old."""
+
+    minimize_seconds: float = MINIMIZE_SECONDS // 2  # If it is to stop by itself.
 
     def __init__(self, path):
         self.path = pathlib.Path(path).resolve()
@@ -130,6 +132,10 @@ class Program:
                 self.traces[digest] = None
         return self.traces[digest]
 
+    def has_servers(self) -> bool:
+        """Whether its server simulation exists. This builds nothing."""
+        return server_program(self.path).is_file()
+
     def needs_servers(self, word: object) -> bool:
         """Whether an argument selects drive=server, or is such a trace. An earlier
         program cannot tell, and has no server simulation to bring up to date."""
@@ -146,8 +152,13 @@ class Program:
             return self.build | build_of(server_simulation(self.path))
         return self.build
 
+    def completed(self, words):
+        """A command's arguments, with those that name the code under test."""
+        return words
+
     def run(self, *words, **options):
         """Under the name that its advice shall have."""
+        words = self.completed(words)
         if any(map(self.needs_servers, words)):
             server_simulation(self.path)
         return subprocess.run((self.called, *map(str, words)), executable=self.path,
@@ -192,5 +203,7 @@ class Program:
         if not is_slow and (report := self.ask(*words, seconds=MINIMIZE_SECONDS)):
             return report
         # A long liveness phase makes a trace of the core slow too.
-        return self.ask(*words, "--minimize-for", f"{MINIMIZE_SECONDS // 2}s",
-                        seconds=MINIMIZE_SECONDS * 3)
+        return self.ask(*self.minimize_words(trace, out), seconds=MINIMIZE_SECONDS * 3)
+
+    def minimize_words(self, trace, out):
+        return "minimize", trace, "--out", out, "--minimize-for", f"{self.minimize_seconds:g}s"

@@ -27,7 +27,7 @@ def totals(campaign):
 def engines(campaign):
     """Yields for each kind of engine, who gets most of the time first, its name,
     its share, and the sums of its slices."""
-    shares = campaign.shares.shares()
+    shares = dict.fromkeys(campaign.engines, 0) | campaign.shares.shares()
     kinds = work.kinds_of(shares)
     parts = {kind: sum(map(shares.get, names)) for kind, names in kinds.items()}
     for kind in sorted(parts, key=lambda kind: -parts[kind]):
@@ -86,6 +86,10 @@ class Progress:
         self.say(f"{wording.STATES[state]}: {name}{wording.labels(record)}")
         if self.store:
             self.say(f"  {failure.trace_command(self.store, name, record)}")
+
+    def minimized(self, store, name, actions):
+        command = failure.trace_command(store, name, store.falls()[name])
+        self.say(f"{name}: minimized to {wording.count(actions, 'action')}\n  {command}")
 
     def show(self, campaign):
         self.shown = time.monotonic()

@@ -4,7 +4,7 @@ engines had written. Nothing of that is lost."""
 import fcntl
 import re
 
-from harness.campaign import firsts, migration, records, runs
+from harness.campaign import migration, records, runs
 from harness.campaign.store import SCHEDULES, UNSORTED
 
 LEFT = [(re.compile(pattern), folder) for pattern, folder in (
@@ -65,8 +65,5 @@ def recover(store, other=None):
             found.append(run["campaign"])
         keep_files(store, work)
         if other is None:
-            firsts.postpone(store, dict.fromkeys(
-                run for line in lines for run in line.get("first", ())),
-                            work.name)
             store.remove_work(work)
     return found

@@ -13,7 +13,7 @@ import zlib
 
 from harness.campaign import goals, records, seeds
 
-POINTS = 60  # Of a curve: seconds, actions, milestones, and sightings.KINDS.
+POINTS = 60  # Of a curve: seconds, actions, milestones, abstract states.
 DONE, INTERRUPTED = "done", "interrupted"
 FULL_DISK = "a full disk"  # Why a campaign was interrupted.
 UNFINISHED = "unfinished"  # It runs still, or was killed.

@@ -1,7 +1,10 @@
-"""The signals that ask a campaign to end."""
+"""The signals that ask a campaign to end, and those of its ended slices."""
 
 import contextlib
+import os
+import select
 import signal
+from collections.abc import Callable, Iterator
 
 
 @contextlib.contextmanager
@@ -31,3 +34,24 @@ def cut_short(told):
             yield
     except KeyboardInterrupt as name:
         told(str(name))
+
+
+@contextlib.contextmanager
+def waiting_for_children() -> Iterator[Callable[[float], None]]:
+    """Yields a `sleep` that returns as soon as a child has ended or a handled
+    signal has come, also if that happened since its last return."""
+    read, write = os.pipe2(os.O_NONBLOCK | os.O_CLOEXEC)
+
+    def wait(seconds: float) -> None:
+        if select.select([read], [], [], seconds)[0]:
+            os.read(read, 4096)
+
+    handler = signal.signal(signal.SIGCHLD, lambda *_: None)
+    old = signal.set_wakeup_fd(write, warn_on_full_buffer=False)
+    try:
+        yield wait
+    finally:
+        signal.set_wakeup_fd(old)
+        signal.signal(signal.SIGCHLD, handler)
+        os.close(read)
+        os.close(write)

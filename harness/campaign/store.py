@@ -9,7 +9,6 @@
     falls/NAME/             its shortest traces or inputs, with their stories
     runs/CAMPAIGN.json      a line per campaign (runs.py)
     seen.json               what runs have seen (sightings.py)
-    settings.json           all settings that runs can have
     guides/KEY.json         what guided searches have learned (guides.py)
     coverage.json           which code each engine reaches (coverage.py)
     inputs.json             size, time and cover of each input (inputs.py)
@@ -48,7 +47,6 @@ SCHEDULES = "schedules"  # In the place of a target: traces of strategies.
 INPUTS = ("corpus", "incubating", "quarantine", UNSORTED)
 
 
-SETTINGS = "settings.json"
 LIBRARY, STATE_MACHINE = "library", "state_machine"
 # Stored commands have this in place of the adapter's command.
 SUBJECT_PLACEHOLDER = "--subject COMMAND"
@@ -228,19 +226,12 @@ class Store:
         return self.join(f"runs/{run['campaign']}.json", runs.join, dict(run))
 
     def seen(self):
-        return (self.read(self.path / "seen.json") or {"seen": {}})["seen"]
+        return sightings.states_in((self.read(self.path / "seen.json") or {"seen": {}})["seen"])
 
     def add_seen(self, seen):
         self.join("seen.json", lambda a, b: {
-            "seen": sightings.join(a["seen"], b["seen"])}, {"seen": seen})
-
-    def settings(self):
-        """The names of all that runs can have."""
-        return (self.read(self.path / SETTINGS) or {"settings": []})["settings"]
-
-    def add_settings(self, settings):
-        if settings:
-            self.join(SETTINGS, join_settings, {"settings": sorted(settings)})
+            "seen": sightings.join(sightings.states_in(a["seen"]), b["seen"])},
+                  {"seen": sightings.states_in(seen)})
 
     def measured(self):
         """What is known of the inputs that are there (inputs.py): rows by
@@ -337,10 +328,6 @@ def add_story(path, story):
     old = path.read_text(errors="replace") if path.exists() else ""
     records.write_whole(path, max(old, story,
                                   key=lambda text: (len(text), text)))
-
-
-def join_settings(a, b):
-    return {"settings": sorted({*a["settings"], *b["settings"]})}
 
 
 def length(data, ending):

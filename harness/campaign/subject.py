@@ -80,10 +80,8 @@ class SubjectProgram(Program):
     def subject_options(self) -> list[str]:
         return [f"--subject={self.command}", *self.timeout]
 
-    def run(self, *words: Any, **options: Any) -> Any:
-        if words[0] in TAKES_SUBJECT:
-            words = (*words, *self.subject_options())
-        return super().run(*words, **options)
+    def completed(self, words: Any) -> Any:
+        return (*words, *self.subject_options()) if words[0] in TAKES_SUBJECT else words
 
     def signature_with_other_seeds(self, trace: pathlib.Path) -> str | None:
         """A changed subject may need other timing for the same bug."""
@@ -93,7 +91,5 @@ class SubjectProgram(Program):
         return str(violation["signature"]) if violation else None
 
     def minimize(self, trace: pathlib.Path, out: pathlib.Path) -> Any:
-        return self.ask(
-            "minimize", trace, "--out", out, "--minimize-for",
-            f"{self.minimize_seconds:g}s",
-            seconds=self.minimize_seconds + MINIMIZE_MARGIN_SECONDS)
+        return self.ask(*self.minimize_words(trace, out),
+                        seconds=self.minimize_seconds + MINIMIZE_MARGIN_SECONDS)

@@ -4,7 +4,7 @@ import re
 from collections.abc import Collection
 from typing import Any
 
-from harness.campaign import falls, sightings
+from harness.campaign import falls
 from harness.campaign.engines import fuzzers
 from harness.support import crash_report
 
@@ -20,9 +20,6 @@ SIMULATOR_DETAILS = "Engines and coverage of the simulator"
 VERDICTS = {"green": "Passed", "red": "Failed", "unfit": "Inconclusive"}
 STATES = {falls.NEW: "new", falls.KNOWN: "known", falls.FIXED: "fixed",
           falls.RETURNED: "regression", falls.FLAKY: "flaky"}
-FEATURES = dict(zip(sightings.KINDS, (
-    "abstract states", "message and receiver combinations",
-    "pairs of coverage goals", "pairs of settings")))
 # Lines of a failed fuzz target's output, the most specific first.
 FUZZ_ERRORS = (fuzzers.CHECK, re.compile(r"runtime error: (.+)"),
                re.compile(r"SUMMARY: (.+)"), re.compile(r"ERROR: (.+)"))

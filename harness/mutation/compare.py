@@ -4,7 +4,7 @@
     ci/compare --held-out --engines campaign,libfuzzer,rapidcheck
     ci/compare --sample 100 --engines all --trials 1 --actions 2M
 
-The baseline is the default campaign without guided search. Each engine's score is the geometric
+The baseline is the default campaign with an unguided node. Each engine's score is the geometric
 mean of its actions and CPU time per find, relative to the baseline, with a 90% interval.
 corpus/bugs/comparison.json lists the mutants.
 """

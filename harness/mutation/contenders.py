@@ -10,7 +10,6 @@ from harness.campaign.engines.models import EXPLORE, Explorer
 from harness.campaign.engines.properties import RAPIDCHECK
 from harness.campaign.engines.shared_options import only_for_run
 from harness.campaign.engines.strategies import (
-    GUIDED,
     NODE,
     NODE_DRIVES,
     SERVER,
@@ -22,7 +21,7 @@ from harness.campaign.store import Store
 from harness.mutation.search import Engines, say
 
 CAMPAIGN = "campaign"  # The default one.
-BASELINE = "baseline"  # The same without guided search.
+BASELINE = "baseline"  # The same with an unguided node.
 # Their flags. `libfuzzer_plain` sees the coverage of code, but not that of goals.
 LIBFUZZER: dict[str, list[str]] = {"libfuzzer": [], "libfuzzer_plain": ["--no-shapes"]}
 CORE_FUZZ, NODE_FUZZ = "schedule_fuzz", "node_fuzz"
@@ -38,8 +37,8 @@ class FreshFuzzer(Fuzzer):
         super().__init__(target, context.binaries[target], context.store, context.program, flags)
         self.seeds = self.store.path / "no_seeds"
         self.seeds.mkdir(exist_ok=True)
-        self.shortest_seconds, self.floor_only, self.reserved_on_average = 1, True, True
-        self.reserved = NodeStrategy.reserved if target == NODE_FUZZ else 0
+        self.shortest_seconds, self.starts_slowly = 1, False
+        self.weight = 30 if target == NODE_FUZZ else 70
 
     def command(self, budget: Budget, folder: pathlib.Path) -> list[str]:
         return [*super().command(budget, folder), *[f"--actions={budget.actions}"] * bool(budget.actions)]
@@ -78,7 +77,7 @@ def engines_of(name: str, program: Program, options: Sequence[str] = (),
             return list(choose.default_engines(context, say))
         if name == BASELINE:
             return [NodeStrategy(program, run_options) if engine.name == NODE else engine
-                    for engine in choose.default_engines(context, say) if engine.name != GUIDED]
+                    for engine in choose.default_engines(context, say)]
         if name in LIBFUZZER:
             flags = [*FUZZ_FLAGS, *LIBFUZZER[name], *(f"--set={word}" for word in options if word != "--set")]
             return [FreshFuzzer(target, context, flags) for target in context.binaries]

@@ -128,10 +128,9 @@ class Commands(unittest.TestCase):
         self.call(f"ci/hunt {NAME} --no-options {limit}", code=1, when="none")
         self.assertEqual(self.searches(), default)
         self.call(f"ci/compare --mutants {NAME} --engines mixed --trials 1 {limit}", when="none")
-        engines = [{re.match(r"\w+(.*--strategy \w+|.*drive=node|.*--guided)?", line)[0].split()[-1] for line in lines}
+        engines = [{re.match(r"\w+(.*drive=node)?", line)[0].split()[-1] for line in lines}
                    for lines in (self.searches(), default)]
-        self.assertEqual(engines[0] - {"run"}, engines[1] - {"--guided"})
-        self.assertLess({"rapidcheck", "explore", "drive=node", "pct"}, engines[0])
+        self.assertEqual(engines, [{"run", "drive=node", "rapidcheck", "explore"}] * 2)
         self.assertNotIn("--guided", self.read("calls"))
         self.assertRegex(self.read("calls"), "(?m)^rapidcheck .*--no-minimize")
 

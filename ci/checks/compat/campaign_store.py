@@ -28,3 +28,10 @@ def summary(programs: Programs, store: pathlib.Path) -> dict[str, object]:
                       for row in found["campaigns"]},
         "features": {kind: row["features"]
                      for kind, row in found["discovery"].items()}}
+
+
+def stored_summary(fixture: pathlib.Path) -> dict[str, typing.Any]:
+    """The same, as the fixture's release reported it. Up to 0.8.0, the features
+    included pairs of goals and settings."""
+    stored = json.loads((fixture / "summary.json").read_text())
+    return {**stored, "features": {"shapes": stored["features"]["shapes"]}}

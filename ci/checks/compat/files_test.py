@@ -98,7 +98,7 @@ class FilesTest(unittest.TestCase):
         store, fixture = self.scratch / "store", V5 / "guided_campaign"
         campaign_store.unpack(fixture, store)
         self.assertEqual(campaign_store.summary(self.programs, store),
-                         json.loads((fixture / "summary.json").read_text()))
+                         campaign_store.stored_summary(fixture))
 
         def guides():
             return {file.name: json.loads(file.read_text())["goals"]
@@ -116,7 +116,7 @@ class FilesTest(unittest.TestCase):
         store, fixture = self.scratch / "store", V6 / "counter_campaign"
         campaign_store.unpack(fixture, store)
         self.assertEqual(campaign_store.summary(self.programs, store),
-                         json.loads((fixture / "summary.json").read_text()))
+                         campaign_store.stored_summary(fixture))
         # The exception ends most runs, so even an acknowledged one gives no pass.
         for code, listed in ((3, fixture / "acknowledged_names.txt"),
                              (3, fixture / "acknowledged_signatures.txt"), (1, "/dev/null")):
@@ -132,7 +132,7 @@ class FilesTest(unittest.TestCase):
         store, fixture = self.scratch / "store", V7 / "sharded_campaign"
         campaign_store.unpack(fixture, store)
         self.assertEqual(campaign_store.summary(self.programs, store),
-                         json.loads((fixture / "summary.json").read_text()))
+                         campaign_store.stored_summary(fixture))
         report = campaign_store.report(self.programs, store)
         self.assertEqual((report["verdict"], len(report["night"])), ("green", SHARDS))
 
@@ -183,7 +183,7 @@ class FilesTest(unittest.TestCase):
         store = self.scratch / f"{fixture.parent.name}-{fixture.name}"
         merged = store.with_name(f"{store.name}-merged")
         campaign_store.unpack(fixture, store)
-        stored = json.loads((fixture / "summary.json").read_text())
+        stored = campaign_store.stored_summary(fixture)
         self.assertGreaterEqual(len(stored["violations"]), 3)
         if fixture.parent == V3:
             stored["violations"] = {

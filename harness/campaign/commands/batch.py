@@ -4,13 +4,13 @@ import json
 import shutil
 import sys
 
-from harness.campaign import (acknowledged, falls, finish, firsts, fix_search, goals,
+from harness.campaign import (acknowledged, falls, finish, fix_search, goals,
                               summary, verdict)
 from harness.campaign.begin import begin
 from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.commands.opening import open_for_campaign
 from harness.campaign.engines import choose, subjects, table
-from harness.campaign.engines.strategies import SERVER, refusal_of
+from harness.campaign.engines.strategies import SERVER, is_plain, refusal_of
 from harness.campaign.fixes import Status
 from harness.campaign.progress import Progress, tell
 from harness.campaign.signals import cut_short, on_signals
@@ -27,7 +27,7 @@ def check_run_options(program, words, engines):
     """Raises Refused with what `raftproof run` says of them, if it does."""
     if engines == [SERVER]:
         return  # It has settings of its own, and choose.py checks them.
-    if refusal := refusal_of(program, words):
+    if not is_plain(program, words) and (refusal := refusal_of(program, words)):
         raise Refused(refusal)
 
 
@@ -47,7 +47,7 @@ def plan_of(options, words, rows, program, engines):
     return Plan(seconds=options.seconds, jobs=options.jobs, start=options.seed,
                 shard=options.shard, runs=options.runs,
                 actions=options.actions, mode=options.mode,
-                until_violation=options.until_violation,
+                until_violation=options.until_violation, minimizes=not options.no_minimize,
                 options=without_command(words), offered=offered, has_more_engines=has_more,
                 settings=fix_search.settings_of(options.rest).set,
                 acknowledged=options.acknowledged.names if options.acknowledged else ())
@@ -63,15 +63,11 @@ def conclude(store, program, campaign, options, statuses, judge):
     """Says what came of it. Returns the exit code."""
     red = finish.failing(store, campaign, statuses)
     campaign.watch.clear()
-    first = firsts.first_runs(campaign.known, campaign.known_before)
     try:
         if not campaign.stopped:  # By a signal, or a full disk.
             with cut_short(campaign.stop):
                 fix_search.confirm(store, program, campaign, statuses)
                 red = finish.failing(store, campaign, statuses)
-                first += firsts.postponed(store)
-                if not store.subject():  # The fuzzers test only our library.
-                    firsts.keep(store, program, first)
                 if not options.no_minimize:
                     finish.shorten_each(store, program, campaign.engines, red,
                                         campaign.watch.say)
@@ -81,8 +77,6 @@ def conclude(store, program, campaign, options, statuses, judge):
             copy_out(store, red, options.out)
     except OSError as error:
         campaign.end_by(error)
-    if campaign.stopped:
-        firsts.postpone(store, first, campaign.name)
     stored = store.falls()
     run = campaign.close(
         told=red, excused={name for name, record in stored.items()

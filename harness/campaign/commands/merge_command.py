@@ -37,5 +37,5 @@ def main(words, _):
         print(line)
     print(f"{options.store}: {count(len(store.falls()), 'violation')}, "
           f"{count(len(store.runs()), 'campaign')}, "
-          f"{count(len(store.seen()), 'coverage feature')}")
+          f"{count(len(store.seen()), 'abstract state')}")
     return 0

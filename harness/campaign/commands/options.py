@@ -95,15 +95,15 @@ def parser_of_campaigns(description, common="", usual="1m"):
                         help="run shard I of N; give every shard the same "
                         "--seed")
     parser.add_argument("--engines", type=names, metavar="A,B",
-                        help="engines to run: a strategy, `guided` (the guided "
-                        "search of the core), `node` (the threaded node), "
-                        "`server` (whole servers in virtual time), "
+                        help="engines to run: `mixed` (a plain `run`), a strategy, "
+                        "`guided` (the guided search of the core), `node` (the "
+                        "threaded node), `server` (whole servers in virtual time), "
                         "`rapidcheck`, `explore` (the model checker), or a fuzz "
                         "target (TARGET-fast omits the sanitizers, TARGET-afl "
                         "uses AFL++). `strategies`, `fuzz` and `lin` name "
-                        "groups, and `all` every engine that can run. Default: the "
-                        "strategies, `guided`, `node`, `rapidcheck` and `explore`; with "
-                        "--for 10m or more, also `server` and the fuzz targets")
+                        "groups, and `all` the engines of a long campaign. Default: "
+                        "`mixed`, `node`, `rapidcheck`, `explore`, and `server` if "
+                        "it is built; with --for 10m or more, also the fuzz targets")
     parser.add_argument("--strategy", help="run only this strategy")
     parser.add_argument("--runs", type=units.count, default=0, metavar="N",
                         help="stop after N runs")

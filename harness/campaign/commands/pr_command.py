@@ -11,18 +11,21 @@ from harness.campaign.build import RAFTPROOF, SERVER_SIMULATION, require_checkou
 from harness.campaign.commands import batch
 from harness.campaign.commands.options import add_build, parser_of_campaigns
 from harness.campaign.engines import choose, table
+from harness.campaign.engines.strategies import GUIDED, MIXED, NODE, strategies_of
 from harness.campaign.fixes import Status
+from harness.campaign.shares import weights_of
 from harness.campaign.store import Refused
 from harness.campaign.wording import count
 
 SECONDS = 600
+NEAR_PERCENT, FAR_PERCENT, NODE_PERCENT = 65, 10, 25  # Of the time.
 DESCRIPTION = f"""\
 Tests the change since --base.
 
     {called.CAMPAIGN} pr --base main --for 5m
 
 The engines that cover the changed functions, as measured by the `coverage`
-mode, get most of the time. The other engines get a minimum share, and their
+mode, get most of the time. The other engines get a small share, and their
 fuzz targets are not built. The threaded node keeps at least a quarter of the
 time.
 
@@ -70,6 +73,16 @@ def base_of(options):
     return merge_base(options), bisect.tree_for(options)
 
 
+def favor(engines, near):
+    """Sets the weights. `near` has the names of those that cover the change."""
+    usual = weights_of(engines)
+    for is_near, percent in ((True, NEAR_PERCENT), (False, FAR_PERCENT)):
+        group = [one for one in engines if ((one.target or one.name) in near) == is_near]
+        total = sum(usual[one.name] for one in group)
+        for one in group:
+            one.weight = percent * usual[one.name] / total + NODE_PERCENT * (one.name == NODE)
+
+
 def pick(store, program, options, run_options, say):
     """Engines that reach the change come first."""
     engines = choose.choose(store, program, options, run_options, say)
@@ -93,9 +106,11 @@ def pick(store, program, options, run_options, say):
         context = table.Context(program, store, run_options, options.flags,
                                 table.build(rows, wanted))
         engines += [rows[name].make(context) for name in wanted]
-    for engine in engines:
-        engine.floor_only = bool(near) and (
-            engine.target or engine.name) not in near
+    # Up to release 0.8.0, the mode `coverage` measured each strategy instead.
+    if near & {GUIDED, *strategies_of(program)}:
+        near.add(MIXED)
+    if near:
+        favor(engines, near)
     return engines
 
 

@@ -81,7 +81,6 @@ class Afl(Engine):
         self.keep_new(found / "queue")
         return Outcome(
             runs=count["execs_done"], end=end, new=new,
-            grown=new / max(count["corpus_count"], 1),
             falls=[self.fell(path) for path in found.glob("crashes/id*")])
 
     def keep_new(self, folder):

@@ -10,10 +10,11 @@ from harness.campaign.engines.models import EXPLORE, why_not_the_explorer
 from harness.campaign.engines.properties import RAPIDCHECK, why_not_rapidcheck
 from harness.campaign.engines.shared_options import only_for_run
 from harness.campaign.engines.strategies import (
-    GUIDED,
+    MIXED,
     NODE,
     SERVER,
     SERVER_DRIVES,
+    backend_for,
     drive_of,
     why_not_the_node,
     why_not_the_server,
@@ -25,6 +26,8 @@ LONG_SECONDS = 600        # Campaigns that take all they can get.
 # Each returns why its engine cannot run with a program and options, or None.
 OBSTACLES = {NODE: why_not_the_node, SERVER: why_not_the_server,
              EXPLORE: why_not_the_explorer, RAPIDCHECK: why_not_rapidcheck}
+# The runs that these get in the default campaign. The small models come first.
+DEFAULT_RUNS = {EXPLORE: 4, RAPIDCHECK: 100}
 Say = Callable[[str], None]
 
 
@@ -37,6 +40,10 @@ def builds_everything(options: argparse.Namespace) -> bool:
 
 def wants_all(options: argparse.Namespace) -> bool:
     return builds_everything(options) or (options.strategy is None and ALL in (options.engines or ()))
+
+
+def is_default(options: argparse.Namespace) -> bool:
+    return options.seconds < LONG_SECONDS and not options.engines and options.strategy is None
 
 
 def announce_build(options: argparse.Namespace, say: Say) -> None:
@@ -83,8 +90,13 @@ def possible(rows: table.Table, names: Iterable[str], context: table.Context, sa
 
 def usual_names(rows: table.Table, context: table.Context, is_long: bool, say: Say) -> list[str]:
     """The engines of a campaign without --engines, apart from those with their own programs."""
+    def is_usual(name: str) -> bool:
+        if name == MIXED:
+            return backend_for(context.program, context.run_options) != NODE
+        return is_long or rows[name].use is Use.ALWAYS or (name == SERVER and context.program.has_servers())
+
     names = [name for name in table.offered(rows, context.program)
-             if not rows[name].has_programs and (is_long or rows[name].use is Use.ALWAYS)]
+             if not rows[name].has_programs and is_usual(name)]
     if unshared := only_for_run(context.run_options):
         for name in (EXPLORE,) if is_long else (EXPLORE, RAPIDCHECK):
             say(f"not running the engine {name}: it does not take {', '.join(unshared)}")
@@ -92,29 +104,17 @@ def usual_names(rows: table.Table, context: table.Context, is_long: bool, say: S
     return possible(rows, names, context, say)
 
 
-def reserve_for_slow_engines(engines: list[Engine], is_long: bool) -> list[Engine]:
-    """Gives time to engines that cannot earn it, at the cost of `guided`.
-
-    The model checker reports no coverage. A fuzzer of whole clusters soon reaches
-    all common edges, and still finds memory errors after that.
-    """
-    explorers = [engine for engine in engines if engine.name == EXPLORE]
-    fuzzers = [engine for engine in engines
-               if targets.runs_clusters(engine.target or "")]
-    for group, part in ((explorers, 0.03), (fuzzers, 0.07)) if is_long else ():
-        for engine in group:
-            engine.reserved, engine.reserved_on_average = part / len(group), True
-    for engine in engines:
-        if engine.name == GUIDED and (explorers or fuzzers):
-            engine.reserved = 0.25 if is_long else 0.4
+def made(rows: table.Table, names: Iterable[str], context: table.Context, as_default: bool) -> list[Engine]:
+    engines = [rows[name].make(context) for name in names]
+    for engine in engines if as_default else ():
+        engine.runs_max = DEFAULT_RUNS.get(engine.name, 0)
     return engines
 
 
 def default_engines(context, say):
-    """The engines of the default campaign, without those of a long one."""
+    """The engines of a checkout's first default campaign, which has no `server`."""
     rows = table.simulator_rows(context.program) | table.command_rows()
-    return reserve_for_slow_engines(
-        [rows[name].make(context) for name in usual_names(rows, context, False, say)], False)
+    return made(rows, usual_names(rows, context, False, say), context, as_default=True)
 
 
 def choose(store, program, options, run_options, say):
@@ -141,5 +141,4 @@ def choose(store, program, options, run_options, say):
         if is_long and labels and not run_options:
             built = targets.built_already(labels)
     context.binaries = table.build(rows, names) | built
-    return reserve_for_slow_engines(
-        [rows[name].make(context) for name in (*names, *built)], is_long)
+    return made(rows, (*names, *built), context, is_default(options))

@@ -1,9 +1,9 @@
 """An engine: one way to look for falls, in slices of seconds.
 
-To add one: a class with `name`, `command` and `outcome` as here, and its row
-in table.py. Its process writes what falls into its folder at once, where
-recover.py knows it, ends in a second when it gets SIGTERM or its `stop_signal`,
-and says then what it did.
+To add one: a class with `name`, `command` and `outcome` as here, its row in
+table.py and its weight in shares.py. Its process writes what falls into its
+folder at once, where recover.py knows it, ends in a second when it gets SIGTERM
+or its `stop_signal`, and says then what it did.
 """
 
 import dataclasses
@@ -24,6 +24,7 @@ class Budget:
     seconds: float
     seeds: list    # [first, end): no other slice has any of them.
     actions: int = 0  # 0: no limit.
+    until_violation: bool = False  # So that the campaign can report it at once.
 
     def small_seed(self):
         """For engines that take 32 bits and draw one themselves if it is 0.
@@ -87,11 +88,7 @@ class Outcome:
     incomplete: list = ()  # Models whose search was given up, and why.
     looked: int = 0     # Runs that looked at what they saw:
     seen: dict = dataclasses.field(default_factory=dict)
-    settings: list = ()  # All that its runs can have (harness/run/sights.h).
-    # Of an engine that counts for itself: features that were new to it, and
-    # what part of all that it covers now they are.
-    new: int = 0
-    grown: float = 0
+    new: int = 0        # Features, of an engine that counts them itself.
     falls: list = dataclasses.field(default_factory=list)
     died: str = ""      # How the engine itself ended, if not in good order.
     outside: bool = False  # Some of its runs left the fault model.
@@ -99,7 +96,7 @@ class Outcome:
     doubt: str = ""     # Another reason why its own verdict is inconclusive.
     # The requested settings that it cannot use, each with the reason.
     ineffective: dict = dataclasses.field(default_factory=dict)
-    backend: str = ""   # Of its goals, if its engine has none.
+    backend: str = ""   # Of its goals, if that is not its engine's.
 
     def add_goals(self, report, backend):
         """For the searches of which no goal is required."""
@@ -137,9 +134,8 @@ class Engine:
     programs = {}       # The unit tests that it runs, by their labels.
     environment = {}    # More than the campaign's own.
     cwd = ""            # Of its process; empty: the folder of the slice.
-    floor_only = False  # It gets no more of the time than its floor.
-    reserved = 0.0      # The part of the time that it gets at least.
-    reserved_on_average = False  # Else whenever the campaign ends.
+    weight = 0.0        # In place of the one in shares.py. 0: that one.
+    runs_max = 0        # In one campaign. 0: no limit.
     backend = ""        # What its runs test, if they count coverage goals.
     shortest_seconds = 1  # Of a slice that is worth starting.
     at_a_time = None    # Slices of it, at most; None: any number.

@@ -123,6 +123,7 @@ class Fuzzer(Engine):
     inputs, and without `seeds` it starts from an empty corpus."""
     environment = ENVIRONMENT
     stop_signal = signal.SIGUSR1
+    starts_slowly = True  # Each slice replays a part of the corpus.
 
     def __init__(self, name, binary, store, program, flags=()):
         self.name, self.binary, self.store = name, binary, store
@@ -165,8 +166,7 @@ class Fuzzer(Engine):
         new = self.keep_inputs(budget, folder, figures)
         outcome = Outcome(
             runs=figures.runs, actions=figures.actions, replays=figures.replays,
-            edges=figures.edges, end=budget.seeds[0] + 1, new=new,
-            grown=new / max(figures.features, 1))
+            edges=figures.edges, end=budget.seeds[0] + 1, new=new)
         fallen = sorted(folder.glob(f"fell-{self.target}-*"))
         if fallen:
             outcome.falls = [self.fell(path, self.full_report(path, errors))

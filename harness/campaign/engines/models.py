@@ -3,6 +3,7 @@ going on where the last one stopped. Then it searches from states of random runs
 which each slice draws from its own seeds."""
 
 import contextlib
+import os
 import pathlib
 import re
 import shlex
@@ -60,16 +61,13 @@ def why_not_the_explorer(program: Any, run_options: Sequence[str]) -> str | None
 
 
 class Explorer(Engine):
-    """Proving that nothing falls is no discovery: it has its floor of the time.
-    What is unfinished lies in the store's work/, for this build alone.
+    """What is unfinished lies in the store's work/, for this build alone.
 
     Without a store or without `models`, it only draws starting states. So it
     does with options or for a state machine, which the models do not describe."""
     name = EXPLORE
     can_isolate = True
-    floor_only = True
-    reserved = 0.08
-    reserved_on_average = True
+    shortest_seconds = 0.25
 
     def __init__(self, store, program, models=(), run_options=()):
         self.options = shared_options(run_options)
@@ -79,6 +77,8 @@ class Explorer(Engine):
         if store is None or self.options or program.has_state_machine:
             return
         self.models = list(models)
+        # A small and a large model may have the same name.
+        self.names = {model: f"{model.parent.name}-{model.stem}" for model in models}
         self.folder = store.path / "work/explored" / program.build["sum"]
         self.folder.mkdir(parents=True, exist_ok=True)
         self.folder.touch()
@@ -88,24 +88,25 @@ class Explorer(Engine):
                     store.remove_work(other)
 
     def file(self, model: pathlib.Path, ending: str) -> pathlib.Path:
-        """A small and a large model may have the same name."""
-        return self.folder / f"{model.parent.name}-{model.stem}.{ending}"
+        return self.folder / f"{self.names[model]}.{ending}"
 
     def unfinished(self):
         """Models with states left, the one that was least worked on first."""
         def worked(model):
-            path = self.checkpoint(model)
-            return path.stat().st_mtime if path.exists() else 0
-        return sorted((model for model in self.models
-                       if not any(self.file(model, end).exists()
-                                  for end in ("done", "incomplete"))),
-                      key=worked)
+            return self.checkpoint(model).stat().st_mtime if model in begun else 0
+        begun = self.having("checkpoint")
+        closed = {*self.having("done"), *self.having("incomplete")}
+        return sorted((model for model in self.models if model not in closed), key=worked)
+
+    def having(self, end: str) -> list[pathlib.Path]:
+        """The models that have a file with this ending."""
+        files = set(os.listdir(self.folder)) if self.models else set()
+        return [model for model in self.models if f"{self.names[model]}.{end}" in files]
 
     def incomplete(self) -> list[str]:
         """The models that this build has given up, each with the reason."""
-        paths = {model: self.file(model, "incomplete") for model in self.models}
-        return [f"{model.stem} ({path.read_text().strip()})"
-                for model, path in paths.items() if path.exists()]
+        return [f"{model.stem} ({self.file(model, 'incomplete').read_text().strip()})"
+                for model in self.having("incomplete")]
 
     def close(self, end: str, text: str) -> None:
         self.file(self.model, end).write_text(text + "\n")

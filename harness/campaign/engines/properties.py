@@ -42,9 +42,7 @@ class RapidCheck(Engine):
     """A slice ends at its first violation."""
     name = RAPIDCHECK
     can_isolate = True
-    floor_only = True
-    reserved = 0.05
-    reserved_on_average = True
+    shortest_seconds = 0.25
 
     def __init__(self, program: Any, run_options: Sequence[str]) -> None:
         self.program = program

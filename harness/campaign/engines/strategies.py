@@ -7,12 +7,12 @@ import signal
 import subprocess
 import tempfile
 
-from harness.campaign import called, guides, sightings
+from harness.campaign import called, goals, guides, sightings
 from harness.campaign.engines.engine import Engine, Fell, Outcome, last_words, report_in
 from harness.support import crash_report
 
-MIXED = "mixed"  # Each run draws one.
-NODE = "node"    # The same, on the threaded node.
+MIXED = "mixed"  # Each run draws a strategy.
+NODE = "node"    # The same, on the threaded node alone.
 GUIDED = "guided"  # Most runs vary one that reached a rare coverage goal.
 SERVER = "server"  # Whole servers in virtual time.
 CORE = "core"
@@ -20,6 +20,8 @@ BAD_USAGE = 2
 DRIVE = re.compile(r"(?:--set=)?drive=(.*)")
 NODE_DRIVES = ("node", "5")
 SERVER_DRIVES = ("server", "6")
+# Without these options, `run` gives some of its seeds to the node.
+ONE_BACKEND = ("--set", "--nodes", "--strategy", "--guided", "--vary", "--from")
 
 
 def strategies_of(program):
@@ -39,6 +41,11 @@ def refusal_of(program, options, command=("run", "--runs", "1", "--no-minimize")
     return done.stderr.strip().removeprefix(f"raftproof {command[0]}: ")
 
 
+def is_plain(program, options):
+    """Whether a search has nothing to refuse, which saves a trial run."""
+    return not program.tests_user_code and set(options) <= {"--until-violation"}
+
+
 def drive_of(options):
     """The I/O mode that options of `raftproof run` select, or None."""
     return next((found[1] for word in options
@@ -56,13 +63,15 @@ def why_not_the_node(program, options):
     """Why the threaded node cannot run with these options, or None."""
     if (drive := drive_of(options)) not in (None, *NODE_DRIVES):
         return f"drive={drive} selects another I/O mode"
-    return refusal_of(program, NodeStrategy(program, options).options)
+    return None if is_plain(program, options) else refusal_of(program, NodeStrategy(program, options).options)
 
 
 def why_not_the_server(program, options):
     """The same for the server simulation, which this may build."""
     if (drive := drive_of(options)) not in (None, *SERVER_DRIVES):
         return f"drive={drive} selects another I/O mode"
+    if is_plain(program, options) and program.has_servers():
+        return None
     return refusal_of(program, ServerStrategy(program, options).options)
 
 
@@ -81,6 +90,7 @@ class Strategy(Engine):
     (guides.py) the search is guided."""
     shortest_seconds = 0.25
     can_isolate = True
+    samples_states = True
 
     def __init__(self, name, program, options=(), guide=None):
         self.name, self.program, self.guide = name, program, guide
@@ -94,12 +104,18 @@ class Strategy(Engine):
     def backend(self):
         return backend_for(self.program, self.options)
 
+    def draws_its_backend(self):
+        return self.backend == CORE and not any(word.startswith(ONE_BACKEND) for word in self.options)
+
     def command(self, budget, folder):
         first, end = budget.seeds
         limit = ["--actions", str(budget.actions)] if budget.actions else []
+        if budget.until_violation and "--until-violation" not in self.options:
+            limit.append("--until-violation")
         return [str(self.program.path), "run", "--seed", str(first), "--runs",
                 str(end - first), "--for", f"{budget.seconds:.2f}s", *limit,
-                "--json", "--discovery", "--no-minimize", "--out", str(folder),
+                "--json", "--no-minimize", "--out", str(folder),
+                *["--discovery"] * self.samples_states,
                 *(self.guide.lend(folder) if self.guide else ()), *self.options]
 
     def again(self, seed, recipe=None):
@@ -122,7 +138,7 @@ class Strategy(Engine):
             return Outcome(end=budget.seeds[1], falls=[fell], died=words)
         if self.guide:
             self.guide.learn(folder)
-        found = report["discovery"]
+        found = report.get("discovery", {"runs": 0, "seeds": {}})
         return Outcome(
             runs=report["runs"], actions=report["actions"],
             end=first + report["runs"],
@@ -133,15 +149,10 @@ class Strategy(Engine):
                         in report["milestones"].items() if count},
             could={name: [row["actions"], row["enough"]] for name, row
                    in report["could_reach"].items() if row["actions"]},
-            looked=found["runs"], seen=self.seen(found["seeds"]),
-            settings=found["settings"],
+            looked=found["runs"], seen=sightings.of_seeds(found["seeds"]),
+            backend=goals.EITHER if self.draws_its_backend() else "",
             falls=[self.fell(row, folder) for row in report["violations"]],
         ).add_record(report)
-
-    def seen(self, seeds):
-        options = shlex.join(self.options)
-        return {feature: [sightings.run_of(seed, options) for seed in lowest]
-                for feature, lowest in seeds.items()}
 
     def fell(self, row, folder):
         trace = folder / row["trace"].rsplit("/", 1)[-1]
@@ -155,8 +166,6 @@ class Strategy(Engine):
 
 class GuidedStrategy(Strategy):
     """The guided search of the core."""
-    reserved = 0.5  # Less beside slower engines (choose.py).
-    reserved_on_average = True
 
     def __init__(self, program, options, store):
         super().__init__(GUIDED, program, options, guides.Guide(store, options))
@@ -164,8 +173,6 @@ class GuidedStrategy(Strategy):
 
 class NodeStrategy(Strategy):
     """The threaded node. Each run draws its strategy."""
-    # More than a quarter, because the last slices may end early.
-    reserved = 0.3
 
     def __init__(self, program, options=(), store=None, guided=False):
         drive = [] if drive_of(options) else ["--set", f"drive={NODE}"]
@@ -178,10 +185,7 @@ class NodeStrategy(Strategy):
 class ServerStrategy(Strategy):
     """kv_server and the HTTP transport, under faults and under load."""
 
-    shortest_seconds = 2
-    floor_only = True  # It reports no features that could earn it more.
-    reserved = 0.15
-    reserved_on_average = True
+    samples_states = False  # Servers have no abstract states.
 
     def __init__(self, program, options=()):
         drive = [] if drive_of(options) else ["--set", f"drive={SERVER}"]

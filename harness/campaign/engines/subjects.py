@@ -25,8 +25,6 @@ from harness.campaign.engines.models import EXPLORE
 from harness.campaign.engines.strategies import (
     BAD_USAGE,
     GUIDED,
-    MIXED,
-    GuidedStrategy,
     Strategy,
 )
 from harness.campaign.engines.table import ALL, STRATEGIES, Unknown
@@ -83,7 +81,6 @@ class Search:
 
 class SubjectEngine(Engine):
     cwd = "."  # The adapter's command may have relative paths.
-    reserved_on_average = True
     starts_slowly = True
 
     def __init__(self, name: str, search: Search, options: list[str]) -> None:
@@ -94,13 +91,7 @@ class SubjectEngine(Engine):
         self.backend = "" if self.row else "subject"
         self.shortest_seconds = round(search.slice_seconds)
         self.gave_up = False
-        self.guide = None
-        if self.row:
-            self.floor_only = True
-            self.reserved = 0 if name == EXPLORE else self.make([]).reserved
-        if name == GUIDED:
-            self.guide = guides.Guide(search.store, options)
-            self.reserved = GuidedStrategy.reserved
+        self.guide = guides.Guide(search.store, options) if name == GUIDED else None
 
     def make(self, options: list[str]) -> Engine:
         if self.row:
@@ -166,10 +157,7 @@ def add_details(violation: Fell, row: dict[str, str],
 
 def rows_of(program: SubjectProgram) -> table.Table:
     rows = table.simulator_rows(program)
-    # `mixed` draws from all strategies, in far fewer processes than an engine each.
-    for name in (MIXED, *table.members(rows, STRATEGIES)):
-        rows[name] = dataclasses.replace(
-            rows[name], use=table.Use.ALWAYS if name == MIXED else table.Use.NEVER)
+    rows[GUIDED] = dataclasses.replace(rows[GUIDED], use=table.Use.ALWAYS)
     rows |= {name: dataclasses.replace(row, use=table.Use.LONG)
              for name, row in table.command_rows().items()}
     return {name: row for name, row in rows.items() if row.tests_subjects}

@@ -27,10 +27,12 @@ from harness.campaign.engines.strategies import (
     NodeStrategy,
     ServerStrategy,
     Strategy,
+    backend_for,
     strategies_of,
 )
 from harness.campaign.engines.unit_properties import UnitProperties
 from harness.campaign.program import Program
+from harness.campaign.shares import WEIGHTS
 from harness.campaign.store import Store
 from harness.support.installation import HAS_CHECKOUT, needs_checkout
 
@@ -49,7 +51,7 @@ class Unknown(Exception):
 class Use(enum.Enum):
     """When a campaign without --engines runs an engine."""
     ALWAYS = enum.auto()
-    LONG = enum.auto()  # In a campaign of 10 minutes or more.
+    LONG = enum.auto()  # In a campaign of 10 minutes or more; `server` also if it is built.
     NEVER = enum.auto()
 
 
@@ -97,7 +99,10 @@ def strategy(name: str, context: Context) -> Engine:
 
 
 def node(_: str, context: Context) -> Engine:
-    return NodeStrategy(context.program, context.run_options, context.store, guided=True)
+    engine = NodeStrategy(context.program, context.run_options, context.store, guided=True)
+    if backend_for(context.program, context.run_options) == NODE:  # It stands in for `mixed`.
+        engine.weight = WEIGHTS[NODE] + WEIGHTS[MIXED]
+    return engine
 
 
 def server(_: str, context: Context) -> Engine:
@@ -131,13 +136,14 @@ def afl_fuzzer(name: str, context: Context) -> Engine:
 
 
 def simulator_rows(program: Program) -> Table:
-    """The engines that are `raftproof run`. Raises Refused."""
+    """The engines that are `raftproof run`. `mixed` draws from all strategies, in
+    far fewer processes than an engine for each. Raises Refused."""
     return {row.name: row for row in (
-        Row(MIXED, strategy, Use.NEVER, tests_subjects=True),
-        *(Row(name, strategy, Use.ALWAYS, (STRATEGIES,), tests_subjects=True)
+        Row(MIXED, strategy, Use.ALWAYS, tests_subjects=True),
+        *(Row(name, strategy, Use.NEVER, (STRATEGIES,), tests_subjects=True)
           for name in strategies_of(program)),
         Row(NODE, node, Use.ALWAYS),
-        Row(GUIDED, guided, Use.ALWAYS, tests_subjects=True))}
+        Row(GUIDED, guided, Use.NEVER, tests_subjects=True))}
 
 
 def fuzz_rows() -> Table:
@@ -180,9 +186,9 @@ def with_use(table: Table, use: Use) -> list[str]:
 
 def offered(table: Table, program: Program) -> list[str]:
     """The engines of `--engines all`. The server simulation, the properties and the
-    fuzz targets do not run a user's state machine."""
+    fuzz targets do not run a user's state machine, and `node` does what `mixed` would."""
     return [name for name in distinct(table) if not (
-        program.build.get("state_machine") and table[name].use is Use.LONG)]
+        program.build.get("state_machine") and (table[name].use is Use.LONG or name == MIXED))]
 
 
 def distinct(table: Table) -> list[str]:

@@ -41,9 +41,6 @@ def signature_of(one: Round) -> str:
 class UnitProperties(Engine):
     """`programs` are the tests by their labels. It leaves out the properties of
     other tests. A run is one generated case, and a slice ends at its first failure."""
-    floor_only = True
-    reserved = 0.02
-    reserved_on_average = True
     stop_signal = signal.SIGUSR1
     cwd = str(ROOT)
 

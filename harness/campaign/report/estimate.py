@@ -37,7 +37,7 @@ def among(campaigns):
 
 
 def discovery(seen, runs, is_counted=lambda _: True):
-    """What was seen of one kind, and the chance that one more run sees
+    """What was seen, and the chance that one more run sees
     something new. `runs` have looked, and `is_counted` says which: what pruned
     campaigns have seen stays, but not how many runs it took them."""
     alone = len({lowest[0] for lowest in seen.values()

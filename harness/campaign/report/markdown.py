@@ -5,7 +5,6 @@ import re
 from harness.campaign import wording, work
 from harness.campaign.report import estimate
 from harness.campaign.report.scope import omissions, replay_of, scope
-from harness.campaign.sightings import KINDS
 from harness.campaign.subject import printable
 
 # An underscore inside a word and a bracket that starts no link are plain text.
@@ -107,7 +106,7 @@ def lines(view):
         yield f"\nWarning: {cell(line)}"
     yield from folded("Statistical estimates", (
         estimate.residual_in_words(view["residual"]["runs"]),
-        estimate.saturation_in_words(view["discovery"][KINDS[0]])))
+        estimate.saturation_in_words(view["discovery"]["shapes"])))
 
 
 def markdown(view):

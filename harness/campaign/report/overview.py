@@ -3,8 +3,7 @@
 import datetime
 import pathlib
 
-from harness.campaign import (attempts, failure, falls, goals, guides, runs, sightings,
-                              wording, work)
+from harness.campaign import attempts, failure, falls, goals, guides, runs, wording, work
 from harness.campaign.merge import doubled
 from harness.campaign.report import estimate
 from harness.campaign.report.tree import tree_of
@@ -112,7 +111,7 @@ def overview(store):
     left_out = goals.LeftOut(last)
     never = sorted({gap.goal for gap in left_out.required()})
     seen, coverage = store.seen(), store.coverage()
-    measured, settings = store.measured(), store.settings()
+    measured = store.measured()
     store.read_all(guides.FOLDER)  # Only to notice a damaged one.
     verdict = judge(store, night, all_runs.values())
     rows = [row_of_fall(store, name, record, night, name in verdict.failing)
@@ -125,10 +124,6 @@ def overview(store):
     is_counted = estimate.among(all_runs.values())
     silent = silent_runs(night, fallen)
     total = work.counts(night)
-    times, could = {}, {}
-    for run in all_runs.values():
-        goals.add_counts(times, run["milestones"])
-        goals.add_could(could, run["could"])
     return {
         "verdict": verdict.word, "sentence": verdict.sentence, "doubts": verdict.doubts,
         "falls": rows, "folder": str(pathlib.Path.cwd()),
@@ -137,12 +132,11 @@ def overview(store):
         "user_code": any({"subject", "state_machine"} & run["build"].keys() for run in night),
         "engines": engines, "milestones": milestones, "never": never,
         **left_out.facts(),
-        "discovery": {kind: estimate.discovery(known, looked, is_counted)
-                      for kind, known in sightings.by_kind(seen).items()},
+        "discovery": {"shapes": estimate.discovery(seen, looked, is_counted)},
         "inputs": [[target, len(rows), *map(sum, list(zip(*rows.values()))[:2]),
                     max(row[2] for row in rows.values())]
                    for target, rows in sorted(measured.items())],
-        "unseen": unseen(seen, times, coverage, could, settings),
+        "unseen": unseen(coverage),
         "coverage": coverage and {
             "tree": tree_of(coverage["files"]), "commit": coverage["commit"],
             "history": growth(coverage["history"], all_runs)},

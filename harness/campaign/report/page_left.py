@@ -1,18 +1,16 @@
 """The part of the report's page about what is left: what runs may still see,
-what none has seen, and the code that nobody reaches."""
+and the code that nobody reaches."""
 
 from harness.campaign import called
 from harness.campaign.report import estimate
 from harness.campaign.runs import thinned
-from harness.campaign.sightings import KINDS
-from harness.campaign.wording import FEATURES
 from harness.support.chart import Axis, chart, time_axis
 from harness.support.formatting import short
 from harness.support.page_parts import folded, table, text
 
 SHOWN = 40    # Rows of a list; report.json has all.
 POINTS = 400  # Of a curve.
-CURVES = "coverage goals", *FEATURES.values()
+CURVES = "coverage goals", "abstract states"
 
 
 def curves(campaigns):
@@ -23,7 +21,7 @@ def curves(campaigns):
     actions = seconds = 0
     for run in campaigns:
         for time, done, *counts in run["curve"]:
-            for i, count in enumerate(counts):
+            for i, count in zip(names, counts):
                 count = max(count, by_time[i][-1][1])
                 by_actions[i].append((actions + done, count))
                 by_time[i].append((seconds + time, count))
@@ -41,7 +39,7 @@ def curves(campaigns):
 
 def chances(view):
     """What the next run may show."""
-    shapes, bug = view["discovery"][KINDS[0]], view["residual"]
+    shapes, bug = view["discovery"]["shapes"], view["residual"]
     yield "<h3>Could a bug remain?</h3>"
     yield f"<p>{estimate.residual_in_words(bug['runs'])}</p>"
     if bug["runs"]:
@@ -58,9 +56,8 @@ def chances(view):
         "Chance of new coverage",
         ("Feature", "Reached#", "By only one run#", "Unreached, at least#",
          "Chance that the next run adds one#"),
-        ((FEATURES[kind].capitalize(), row["features"], row["once"],
-          row["at_least_unseen"], estimate.discovery_in_words(row))
-         for kind, row in view["discovery"].items()))
+        [("Abstract states", shapes["features"], shapes["once"],
+          shapes["at_least_unseen"], estimate.discovery_in_words(shapes))])
     yield ('<p class="faint">The chance is the share of runs that reached a '
            "feature that no other run reached (the Good–Turing estimate). It "
            "is slightly high, and assumes the same mix of engines. Only 1 run "
@@ -92,35 +89,16 @@ def list_of(title, head, rows):
 
 
 def unseen(lists):
-    if not any(lists.values()):
-        return
-    yield "<h3>Not reached</h3>"
-    yield ('<p class="faint">Each row names the closest case that a run did '
-           "reach, and a command that repeats that run. Some combinations are "
-           "impossible.</p>")
-    yield from list_of(
-        "Coverage goals", ("Goal", "Eligible actions#", "Closest", "Command"),
-        [(row["name"], short(row["actions"]), row["nearest"], row["run"])
-         for row in lists["milestones"]])
-    yield from list_of(
-        "Settings", ("Setting", "Closest", "Command"),
-        [(row["name"], row["nearest"], row["run"])
-         for row in lists["settings"]])
-    for kind in KINDS[1:]:
-        yield from list_of(
-            FEATURES[kind].capitalize(), ("Combination", "Closest", "Command"),
-            [(", ".join(row["parts"]), ", ".join(row["instead"]), row["run"])
-             for row in lists[kind]])
     yield from list_of(
         "Functions never called",
-        ("Function", "Location", "Lines#", "Closest engine", "Command"),
-        [(row["name"], row["place"], row["lines"], row["nearest"], row["run"])
+        ("Function", "Location", "Lines#", "Closest engine"),
+        [(row["name"], row["place"], row["lines"], row["nearest"])
          for row in lists["functions"]])
     yield from list_of(
         "Branches not taken both ways",
-        ("Location", "Condition", "Closest engine", "Command"),
+        ("Location", "Condition", "Closest engine"),
         [(row["place"], row["what"].replace("neither way", "never evaluated"),
-          row["nearest"], row["run"]) for row in lists["branches"]])
+          row["nearest"]) for row in lists["branches"]])
 
 
 def inputs(rows):
@@ -172,16 +150,12 @@ def left(view):
     yield "<h2>Scenario coverage</h2>"
     yield ('<p class="faint">A coverage goal is an event that testing should '
            "trigger, such as a leader change. An abstract state is the state "
-           "of a cluster without its node IDs, terms and indexes. A message "
-           "and receiver combination is a message type with the role and "
-           "membership of the node that receives it. The coverage features "
-           "are these states and combinations, and the pairs of goals or "
-           "settings that occur in one run.</p>")
+           "of a cluster without its node IDs, terms and indexes.</p>")
     if any(run["curve"] for run in view["campaigns"]):
         yield from curves(view["campaigns"])
     yield from milestones(view)
     yield from inputs(view["inputs"])
     yield from folded("Statistical estimates", chances(view))
     if not view["subject"]:
-        yield from unseen(view["unseen"])
         yield from coverage(view["coverage"])
+        yield from unseen(view["unseen"])

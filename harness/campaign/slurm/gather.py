@@ -18,7 +18,6 @@ from harness.campaign import (
     failure,
     falls,
     finish,
-    firsts,
     records,
     runs,
     verdict,
@@ -45,9 +44,6 @@ def merge_tasks(submission: Submission, store: Store) -> None:
         shard = Store(submission.task_store(task), store.say)
         recover(shard)
         merge(store, shard.path)
-        for path in records.files_in(shard.path / firsts.LEFT):
-            records.write_whole(store.path / firsts.LEFT / path.name,
-                                path.read_bytes())
 
 
 def conclude(submission: Submission, store: Store,

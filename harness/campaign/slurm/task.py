@@ -51,6 +51,7 @@ def run(submission: Submission, task: int) -> int:
     parser = parser_of_batch("")
     parser.set_defaults(jobs=int(os.environ["SLURM_CPUS_ON_NODE"]))
     options, _ = parser.parse_known_args(plan.words)
+    is_default = choose.is_default(options)  # A requeued task has less time left.
     limits = limits_left(options, submission.attempts(task))
     if limits is None:
         print(f"task {task} reached its limit before it was requeued")
@@ -63,8 +64,7 @@ def run(submission: Submission, task: int) -> int:
         rows = table.rows(program)
         context.binaries = {one: submission.program.with_name(file_name(one))
                             for name in plan.engines for one in (name, *rows[name].test_labels())}
-        return choose.reserve_for_slow_engines([rows[name].make(context) for name in plan.engines],
-                                               options.seconds >= choose.LONG_SECONDS)
+        return choose.made(rows, plan.engines, context, is_default)
 
     # The last value of an option counts.
     words = [*plan.words, *limits, f"--store={store.path}",

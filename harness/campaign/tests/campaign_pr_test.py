@@ -185,9 +185,9 @@ def test_engines_that_reach_the_change_come_first(folder):
         "time": 1, "history": [], "functions": {
             "raft/a.cc:1": {"name": "A", "end": 9,
                             "by": ["calm", "wire_fuzz"]}}})
-    engines = [engine.Engine() for _ in range(4)]
-    for one, name in zip(engines, ("calm", "wild", "wire_fuzz-fast",
-                                   "log_fuzz")):
+    engines = [engine.Engine() for _ in range(5)]
+    for one, name in zip(engines, ("mixed", "server", "wire_fuzz-fast",
+                                   "log_fuzz", "node")):
         one.name = name
         one.target = "_fuzz" in name and targets.target_of(name) or None
     asked = argparse.Namespace(base="main", engines=["all"], strategy=None, base_program=None, build=None)
@@ -195,15 +195,17 @@ def test_engines_that_reach_the_change_come_first(folder):
                              merge_base=lambda _: "main"), mock.patch.object(
                                  pr_command.choose, "choose",
                                  lambda *_: engines):
-        pr_command.pick(store, mock.Mock(machine=None), asked, (), lambda _: None)
-    assert [one.floor_only for one in engines] == [False, True, False, True]
+        pr_command.pick(store, Program(fake_raftproof.write(folder / "good")), asked, (), lambda _: None)
+    weights = {one.name: one.weight for one in engines}
+    assert round(sum(weights.values())) == 100 and weights["node"] > 25, weights
+    assert round(weights["mixed"] + weights["wire_fuzz-fast"]) == 65, weights
 
 
 def test_a_disk_that_is_full_at_the_end_is_said_and_nothing_is_built(folder):
     words = ["--program", str(fake_raftproof.write(folder / "good")), "--store",
              str(folder / "store"), "--runs", "1", "--for", "1m"]
     full, judge = OSError(errno.ENOSPC, "full"), mock.Mock()
-    for where, code in (("firsts.keep", 3), ("commands.batch.begin", 2)):
+    for where, code in (("fix_search.confirm", 3), ("commands.batch.begin", 2)):
         with mock.patch(f"harness.campaign.{where}", side_effect=full):
             assert batch.campaign(options.parser_of_campaigns(""), words, "pr",
                                   choose.choose, judge) == code

@@ -25,7 +25,7 @@ from harness.support.paths import ROOT
 CAMPAIGN = ROOT / "ci/campaign"
 NASTY = "</pre><script>document.title='broken'</script> | \x01 \\ \n& more"
 BUILD = {"sum": "abc", "commit": "c1", "version": "raftproof 0 of c1"}
-RUN = sightings.run_of(16, "--strategy pct")
+RUN = sightings.run_of(16)
 COVERAGE = {
     "time": 1e9, "commit": "c1", "history": [[1e9, 5, 9], [2e9, 6, 9]],
     "files": {"raft/core/a.cc": [5, 6], "raft/core/b.cc": [1, 3]},
@@ -52,10 +52,8 @@ def any_run(name, **more):
 def view_of(folder, signatures=(), **more):
     store = Store(folder, lambda _: None)
     store.add_run(any_run("night", **more))
-    store.add_seen({"a": [RUN], "b": [RUN, sightings.run_of(32, "")],
-                    "meeting|MsgApp|StateLeader|voter": [RUN],
-                    "meeting|MsgVote|StateFollower|voter": [RUN]})
-    store.add_settings(["drive=4"])
+    store.add_seen({"a": [RUN], "b": [RUN, sightings.run_of(32)],
+                    "meeting|MsgApp|StateLeader|voter": [RUN]})
     store.join("coverage.json", coverage.join, COVERAGE)
     for signature in signatures:
         fall = falls.fall(signature, kind="schedule", inside_atlas=False)
@@ -194,72 +192,21 @@ def test_each_form_takes_any_evidence(folder):
     html = page.page(view)
     assert "<script" not in html and html.count("<summary>new") == 0
     assert html.count('badge new">') == 2
-    for said in ("MsgApp, StateFollower, voter", "never true", "67%",
-                 '"Setting">drive=4</td>',
-                 "ci/raftproof run --runs 1 --seed 16 --strategy pct",
+    assert view["discovery"]["shapes"]["features"] == 2  # Not the pair of an older store.
+    for said in ("never true", "67%",
                  "Chance of new coverage",
                  "ends at 6 (Actions since the first measurement: 1.0M)",
                  "ends at 6 (Time since the first measurement: 277777h46m)"):
         assert said in html, said
 
 
-def test_what_was_never_seen_together_is_listed_with_the_nearest_run():
-    runs = [sightings.run_of(seed, "") for seed in range(9)]
-    seen = {"meeting|App|Leader|voter": runs[:3],
-            "meeting|App|Follower|voter": runs[3:4],
-            "meeting|Vote|Follower|learner": runs[4:6],
-            "milestones|cut|elected": runs[7:8],
-            "milestones|elected|left": runs[:3],
-            "settings|drive=1|keys=1": runs[:1],
-            "settings|drive=2|keys=1": runs[:1], "2a": runs[:1]}
-    lists = unseen.unseen(seen, {"cut": 5, "elected": 99, "left": 7}, None, {
-        name: [9, 9] for name in ("cut", "node left", "never heard of")},
-        ["drive=1", "drive=2", "drive=3", "keys=1", "new=0"])
-    first = lists["meetings"][0]
-    assert first["parts"] == ("App", "Follower", "learner"), first
-    assert first["instead"] == ("App", "Follower", "voter"), first
-    assert first["run"] == "ci/raftproof run --runs 1 --seed 3", first
-    row, = lists["pairs of milestones"]
-    assert row["parts"] == ("cut", "left") and row["common"] == 5, row
-    assert row["run"].endswith("--seed 7"), row
-    row, other = lists["milestones"]
-    assert (row["name"], row["nearest"]) == ("never heard of", "cut"), row
-    assert (other["name"], other["nearest"]) == ("node left", "left"), other
-    assert other["run"].endswith("--seed 0"), other
-    assert not lists["pairs of settings"] and not lists["functions"]
-    row, other = lists["settings"]
-    assert (row["name"], row["nearest"]) == ("drive=3", "drive=2"), row
-    assert row["run"].endswith("--seed 0"), row
-    assert (other["name"], other["nearest"]) == ("new=0", ""), other
-
-
-def test_code_that_nobody_reaches_has_the_run_that_comes_nearest():
-    seen = {"a": [sightings.run_of(1, "--strategy calm")] * 3, "b": [RUN]}
+def test_code_that_nobody_reaches_has_the_engine_that_comes_nearest():
     reached = {**COVERAGE, "functions": {
         **COVERAGE["functions"],
         "raft/core/b.cc:1": {"name": "B()", "end": 5, "by": ["wire_fuzz"]}}}
-    lists = unseen.unseen(seen, {}, reached, {}, [])
-    branch, = lists["branches"]
-    assert (branch["nearest"], branch["run"]) == (
-        "pct", "ci/raftproof run --runs 1 --seed 16 --strategy pct"), branch
-    function, = lists["functions"]
-    assert function["run"] == "ci/campaign --engines wire_fuzz", function
-
-
-def test_every_meeting_is_seen_or_listed():
-    rows = unseen.never_together({"meeting|MsgApp|StateLeader|voter": [RUN]})
-    assert len(rows) == math.prod(map(len, unseen.MEETING)) - 1
-    sources = "".join((ROOT / name).read_text() for name in (
-        "raft/wire/raft.proto", "raft/describe/name.cc",
-        "harness/run/sights.cc"))
-    for name in sum(unseen.MEETING, ()):
-        assert name in sources, name
-
-
-def test_the_nearest_setting_is_that_of_the_nearest_number():
-    seen = {f"settings|clients={count}|keys=1": [RUN] for count in (2, 9, 10)}
-    rows = unseen.never_set(seen, ["clients=1", "clients=11"])
-    assert [row["nearest"] for row in rows] == ["clients=2", "clients=10"]
+    lists = unseen.unseen(reached)
+    assert [row["nearest"] for row in lists["branches"]] == ["pct"], lists
+    assert [row["nearest"] for row in lists["functions"]] == ["wire_fuzz"], lists
 
 
 def test_coverage_is_a_tree_with_the_least_covered_first():

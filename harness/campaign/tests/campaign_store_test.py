@@ -8,8 +8,7 @@ import random
 import tempfile
 import time
 
-from harness.campaign import (bandit, falls, firsts, goals, records, runs,
-                              seeds, sightings)
+from harness.campaign import falls, goals, records, runs, seeds, sightings
 from harness.campaign.commands import merge_command, prune_command
 from harness.campaign.engines.engine import Budget
 from harness.campaign.merge import doubled, merge
@@ -100,25 +99,6 @@ def test_overlaps_of_campaigns_are_found():
     b = {"campaign": "b", "seeds": [[5, 7], [93, 95]]}
     assert list(seeds.overlaps([a, b])) == [("a", "b", 2)]
     assert seeds.merged([[5, 7], [1, 5], [9, 9]]) == [[1, 7]]
-
-
-def test_who_finds_more_gets_more_and_nobody_starves():
-    """Three engines find by their skill, ever less as time goes by; one finds
-    nothing, one may only have its floor."""
-    skill = {"good": 3, "fair": 1, "idle": 0, "proof": 9}
-    shares, spent = bandit.Shares(skill, ["proof"]), dict.fromkeys(skill, 0)
-    for i in range(400):
-        name = shares.next(dict.fromkeys(skill, 10))
-        spent[name] += 1
-        shares.add(name, 10, skill[name] / (i + 1), 0)
-    assert spent["good"] > 1.5 * spent["fair"] > 3 * spent["idle"], spent
-    assert min(spent.values()) >= 20, spent
-    before = spent["idle"]
-    shares.add("idle", 10, 0, 1)  # It found a fall, which nobody else does.
-    for _ in range(10):
-        spent[name := shares.next(dict.fromkeys(skill, 10))] += 1
-        shares.add(name, 10, 0, 0)
-    assert spent["idle"] >= before + 3, spent
 
 
 def test_what_one_run_alone_has_seen_is_known_after_any_merge():
@@ -336,18 +316,8 @@ def test_damage_of_other_files_stops_nobody_and_mends_no_fall(folder):
     merge(Store(folder / "theirs", said.append), store.path)
     assert len(said) == 2, said
     assert store.exhibits("x") == [whole] and not store.runs()
-    firsts.postpone(store, ["7 --strategy pct"], "a")
-    (store.path / firsts.LEFT / "b").write_bytes(b"\xff")
-    assert firsts.postponed(store) == ["7 --strategy pct"]
-    assert len(list(store.path.glob("damaged/*"))) == 3, said
+    assert len(list(store.path.glob("damaged/*"))) == 2, said
     store.set_aside(store.path / "gone.json", "another campaign was faster")
-
-
-def test_floors_stay_floors_when_nobody_finds_anything():
-    shares = bandit.Shares(["near", "far"], ["far"])
-    shares.add("near", 10, 0, 0)
-    assert shares.shares()["far"] == bandit.FLOOR / 2
-    assert bandit.Shares(["far"], ["far"]).shares() == {"far": 1}
 
 
 @with_folder

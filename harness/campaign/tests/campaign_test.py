@@ -101,7 +101,7 @@ def test_a_shard_judges_itself_and_the_report_judges_all():
 def test_every_advice_names_the_store_and_no_key_is_printed():
     _, said = campaign("advice", "bad")
     advice = [line for line in said.splitlines() if "campaign trace" in line]
-    assert len(advice) == 1, said
+    assert len(advice) == 2, said  # Once it is minimized, and in the summary.
     assert all(line.endswith(f"--store {FOLDER.resolve()}/advice")
                for line in advice), said
     assert "of # and #" not in said, said
@@ -207,9 +207,10 @@ def test_signals_end_it_in_seconds_with_everything_kept():
 def test_what_an_ended_campaign_had_no_time_for_is_done_by_the_next():
     for number in (signal.SIGTERM, signal.SIGKILL):
         store = Store(FOLDER / f"undone-{number}")
-        process = start(store.path, "bad", runs=10**6)
-        wait_for(lambda: any(b'"first":["' in path.read_bytes()
-                             for path in store.path.glob("work/*/journal")))
+        program = fake_raftproof.write(FOLDER / f"undone-{number}.py", hangs="minimize",
+                                       bug="log_matching", every=8)
+        process = start(store.path, program, runs=10**6)
+        wait_for(program.with_suffix(".py.hangs").exists)
         process.send_signal(number)
         process.communicate(timeout=60)
         (name, _), = store.falls().items()
@@ -218,12 +219,19 @@ def test_what_an_ended_campaign_had_no_time_for_is_done_by_the_next():
         shortest = store.exhibits(name)[0]
         assert shortest.name.startswith("00000002-"), shortest
         assert story_of(shortest).exists()
-        run, _ = in_start_order(store)
-        seeds = [int(line)
-                 for path in store.path.glob("incubating/schedule_fuzz/*")
-                 for line in path.read_text().splitlines()]
-        assert any(first <= seed < end for first, end in run["seeds"]
-                   for seed in seeds), (run["seeds"], seeds)
+
+
+def test_the_first_violation_ends_its_slice_and_is_minimized_while_the_search_goes_on():
+    store = Store(FOLDER / "early")
+    process = start(store.path, "bad", "--jobs", "1", "--engines", "mixed", runs=10**6)
+    next(line for line in process.stderr if line.endswith(": minimized to 2 actions\n"))
+    journal, = store.path.glob("work/*/journal")
+    wait_for(lambda: journal.read_text().count('"is":"slice"') > 1)
+    first, second, *_ = (line for line in records.read_journal(journal)[0] if line["is"] == "slice")
+    process.terminate()
+    said, _ = process.communicate(timeout=60)
+    assert list(first["ended"].values()) == [1] and second["runs"], (first, second)
+    expect((process.returncode, said), 1, "A node <b>fell</b>.")
 
 
 def test_two_campaigns_on_one_store_lose_nothing():

@@ -13,7 +13,7 @@ from harness.campaign.commands import batch, pr_command
 from harness.campaign.engines import targets
 from harness.campaign.tests import fake_raftproof
 
-SHORT = {"calm", "wild", "guided", "node", "explore", "rapidcheck"}
+SHORT = {"mixed", "node", "explore", "rapidcheck"}
 FUZZERS = set(targets.targets())
 
 
@@ -21,7 +21,7 @@ class ChooseTest(unittest.TestCase):
     def setUp(self):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.program = fake_raftproof.write(self.folder / "raftproof", explores=True)
-        self.no_fuzzers = None
+        self.no_fuzzers, self.store = None, "store"
 
     def engines(self, *words, main=batch_mode.main):
         """Stops before the search. `printed` has a line for each build."""
@@ -39,7 +39,7 @@ class ChooseTest(unittest.TestCase):
               mock.patch.object(targets, "built_already", return_value={"wire_fuzz": self.program}),
               mock.patch.object(pr_command, "git", return_value=""),
               mock.patch.object(batch, "begin", begin), contextlib.redirect_stderr(self.printed)):
-            main(["--store", str(self.folder / "store"), *words], "")
+            main(["--store", str(self.folder / self.store), *words], "")
         self.assertIn("enough", self.printed.getvalue())
         self.chosen = {engine.name: engine for engine in chosen}
         return set(self.chosen)
@@ -51,6 +51,26 @@ class ChooseTest(unittest.TestCase):
         self.assertEqual(self.engines(), SHORT)
         self.assertEqual(self.printed.getvalue().splitlines()[:-1], [f"built {build.FOR_CAMPAIGNS}"])
         self.assertEqual(self.models(), {"small"})
+
+    def test_the_default_campaign_has_the_servers_if_their_program_exists(self):
+        fake_raftproof.write(self.folder / "raftproof_server")
+        for words in ["--for=1s"], [f"--program={self.program}"], ["--until-violation"]:
+            self.assertEqual(self.engines(*words), SHORT | {"server"})
+        self.assertEqual(self.engines("--set=drive=async"), SHORT - {"node"})
+
+    def test_the_guided_search_of_the_node_replaces_the_plain_one(self):
+        self.assertEqual(self.engines("--set=drive=node"), SHORT - {"mixed"})
+        fake_raftproof.write(self.program, explores=True, workload="bank")
+        fake_raftproof.write(self.folder / "raftproof_server")
+        self.store = "bank"
+        for words in [], ["--engines=all"]:
+            self.assertEqual(self.engines(*words), SHORT - {"mixed"})
+
+    def test_only_the_default_campaign_limits_the_slow_engines(self):
+        for word, limited in (("--for=9m", {"explore", "rapidcheck"}), ("--for=10m", set()),
+                              ("--engines=explore,rapidcheck", set())):
+            self.engines(word)
+            self.assertEqual({name for name, engine in self.chosen.items() if engine.runs_max}, limited)
 
     def test_a_long_campaign_announces_and_builds_everything(self):
         self.assertEqual(self.engines("--for=10m"), SHORT | {"server", "properties"} | FUZZERS)

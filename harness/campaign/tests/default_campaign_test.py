@@ -6,6 +6,7 @@ default_campaign_test.py RAFTPROOF RAFTPROOF_WITH_A_MUTANT_OF_THE_NODE
 import json
 import pathlib
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -16,16 +17,16 @@ from xml.etree import ElementTree
 from harness.campaign import falls, promote
 from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.commands.canary_command import MUTANTS
-from harness.campaign.engines import models, table
+from harness.campaign.engines import choose, models, table
 from harness.campaign.program import Program
 from harness.campaign.store import Store, story_of
 from harness.support.paths import ROOT
 from harness.support.stored_traces import flaws
 
-PROGRAM, MUTANT = (pathlib.Path(path).absolute() for path in sys.argv[1:3])
+# In copies, the server simulation is absent whether or not Bazel has built it.
+COPIES = tempfile.TemporaryDirectory()
+PROGRAM, MUTANT = (pathlib.Path(shutil.copy(path, COPIES.name)) for path in sys.argv[1:3])
 INVARIANT = MUTANTS["//harness:planted_node_raftproof"]
-STRATEGIES = {"random", "swarm", "pct", "timed", "bytes", "turns", "episodes",
-              "novelty"}
 
 
 class DefaultCampaignTest(unittest.TestCase):
@@ -52,8 +53,18 @@ class DefaultCampaignTest(unittest.TestCase):
         for limit in ("--runs=60", "--actions=120k"):
             run = self.summary(limit)
             self.assertEqual({name for name, row in run["engines"].items() if row["actions"]},
-                             STRATEGIES | {"guided", "node", "rapidcheck", "explore"})
-            self.assertEqual(set(run["backends"]), {"core", "node", "core or node"})
+                             {"mixed", "node", "rapidcheck", "explore"})
+            self.assertEqual(set(run["backends"]), {"node", "core or node"})
+
+    def test_the_slow_engines_stop_after_their_runs(self):
+        program, store = Program(PROGRAM), Store(self.store)
+        context = table.Context(program, store, ["--set", "nodes=1"])
+        with mock.patch.dict(choose.DEFAULT_RUNS, explore=2, rapidcheck=7):
+            engines = choose.made(table.command_rows(), ["explore", "rapidcheck"], context, as_default=True)
+        campaign = Campaign(store, Plan(600, jobs=3, start=1), engines, program.build, mock.Mock())
+        campaign.run()
+        self.assertEqual({name: row["runs"] for name, row in campaign.close()["engines"].items()},
+                         {"explore": 2, "rapidcheck": 7})
 
     def test_the_model_checker_completes_the_small_models_and_then_starts_from_runs(self):
         small = models.stored_models(large=False)
@@ -75,7 +86,7 @@ class DefaultCampaignTest(unittest.TestCase):
         self.assertIn(f"New violation {INVARIANT}-", done.stdout)
         store = Store(self.store)
         (name, record), = store.falls().items()
-        self.assertIn(falls.sample(record)["engine"], ("node", "rapidcheck"))
+        self.assertIn(falls.sample(record)["engine"], ("mixed", "node", "rapidcheck"))
         shortest = store.exhibits(name)[0]
         self.assertIn(INVARIANT, story_of(shortest).read_text())
         done = self.command("trace", name, "--store", self.store, program=MUTANT)
@@ -91,7 +102,7 @@ class DefaultCampaignTest(unittest.TestCase):
     def test_the_canary_of_the_node_passes_only_with_its_mutant(self):
         words = "canary", "--falls", INVARIANT
         done = self.command(*words, "--for", "9m", program=MUTANT)
-        self.assertRegex(done.stdout, "Canary passed: (node|rapidcheck) found")
+        self.assertRegex(done.stdout, "Canary passed: (mixed|node|rapidcheck) found")
         self.command(*words, "--for", "1s", code=3)
 
     def test_options_that_exclude_the_node_are_reported(self):
@@ -118,7 +129,7 @@ class DefaultCampaignTest(unittest.TestCase):
             self.assertIn(goal, run["left_out_by_backend"][backend]["not_reached"])
         self.assertIn(goal, run["not_reached"])
         self.assertNotIn("leader elected", run["not_reached"])
-        self.assertIn("pct", run["engines_not_run"])
+        self.assertIn("mixed", run["engines_not_run"])
         text = self.campaign(*words).stdout
         self.command("report", "--store", self.store)
         report = self.store / "report"

@@ -14,10 +14,8 @@ import textwrap
 # The record of a search that passed.
 SEARCH = {"verdict": "passed", "reason": "", "ended_by_itself": True, "applied_actions": 1,
           "ineffective": {}, "histories": 0, "undecided_histories": 0, "reached": []}
-# A campaign makes 20 calls with --inputs, so the shell answers those.
 PROGRAM = '''#!/bin/sh
 """:"
-[ "$1 $4 $6" != "run --seed --inputs" ] || {{ echo "$5" >>"$7/input"; exit; }}
 exec "{python}" -S "$0" "$@"
 """
 # Importing json, hashlib and signal would take three quarters of a call.
@@ -115,7 +113,7 @@ def run():
         milestones=dict(elected=runs, seen_never=0),
         could_reach=dict(elected=dict(actions=runs * 100, enough=1000),
                          seen_never=dict(actions=runs * 100, enough={enough})),
-        discovery=dict(runs=looked, seeds=seeds, settings=["drive=0"]),
+        discovery=dict(runs=looked, seeds=seeds),
         violations=fell)
 
 if sys.argv[1] == {hangs!r}:

@@ -15,6 +15,7 @@ import unittest
 from unittest import mock
 
 from harness.campaign import failure, summary, work
+from harness.campaign.program import Program
 from harness.campaign.report import markdown, page
 from harness.campaign.store import Store
 from harness.campaign.tests.campaign_report_test import any_run, view_of
@@ -58,7 +59,8 @@ class OutputTest(unittest.TestCase):
         printed = self.search(0, f"--program={RAFTPROOF}", "--actions=400k").stdout
         self.assertLessEqual(len(printed.splitlines()), 15, printed)
         kinds = re.findall(r"^  (?:\d )?(\w+)", printed, re.MULTILINE)
-        self.assertEqual(kinds[1:], ["guided", "node", "rapidcheck", "explore"], printed)
+        servers = ["server"] * Program(RAFTPROOF).has_servers()  # Another target may have built them.
+        self.assertEqual(kinds, ["mixed", "node", *servers, "rapidcheck", "explore"], printed)
         self.assertRegex(printed, r"[1-9][\d,]* histories checked for linearizability, [1-9][\d,]* states")
         self.assertNotRegex(printed, "features|Still searching")
         self.assertIn("Engines not run: ", printed)

@@ -9,13 +9,11 @@ import unittest
 from unittest import mock
 
 from harness.campaign import build, goals
-from harness.campaign.bandit import Shares
 from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.engines import choose, declared_properties, table, targets
 from harness.campaign.engines.engine import Budget
-from harness.campaign.engines.properties import RapidCheck
-from harness.campaign.engines.strategies import NodeStrategy
 from harness.campaign.program import Program
+from harness.campaign.shares import Shares
 from harness.campaign.store import Store
 from harness.campaign.tests import fake_raftproof
 from harness.campaign.tests.campaign_report_test import any_run
@@ -32,53 +30,26 @@ def run(**backends):
 
 
 class SharesTest(unittest.TestCase):
-    def spend(self, others, floors_only, seed):
-        """Yields the seconds of each engine, after every slice."""
-        draw = random.Random(seed)
-        names = [*(f"engine{i}" for i in range(others)), "node"]
-        shares = Shares(names, floors_only, {"node": NodeStrategy.reserved})
-        spent = dict.fromkeys(names, 0)
-        for _ in range(30 * len(names)):
-            lengths = {name: draw.choice((0.25, 1, 60)) for name in names}
-            name = shares.next(lengths)
-            seconds = lengths[name] * draw.uniform(0.9, 1.1)
-            # The node never finds anything.
-            shares.add(name, seconds, name != "node", 0, lengths[name])
-            spent[name] += seconds
-            self.assertAlmostEqual(sum(shares.shares().values()), 1)
-            yield spent
+    def test_each_engine_stays_within_a_slice_of_its_share(self):
+        draw, weights = random.Random(1), {"a": 6, "b": 3, "c": 1}
+        shares = Shares(weights, 1000)
+        while (total := sum(shares.spent.values())) < 1000:
+            for name, weight in weights.items():
+                self.assertAlmostEqual(shares.spent[name], total * weight / 10, delta=4)
+            shares.next({name: draw.choice((0.25, 1, 4)) for name in weights})
 
-    def test_the_node_has_a_quarter_whenever_the_campaign_ends(self):
-        for others, floors_only in ((1, ()), (8, ()), (8, ["node"]), (80, ())):
-            for spent in self.spend(others, floors_only, seed=others):
-                self.assertGreaterEqual(spent["node"], sum(spent.values()) / 4)
-            self.assertLess(spent["node"], 0.45 * sum(spent.values()))
-            self.assertTrue(all(spent.values()))
-
-    def test_raising_one_share_takes_no_other_below_its_reserved_part(self):
-        shares = Shares("abcd", reserved={"a": 0.6, "b": 0.2}).shares()
-        for name, expected in zip("abcd", (0.6, 0.2, 0.1, 0.1)):
-            self.assertAlmostEqual(shares[name], expected)
-
-    def test_rapidcheck_has_a_twentieth_of_10_minutes_on_2_cores(self):
-        for others in (9, 40):
-            names = [*(f"engine{i}" for i in range(others)), "node", "rapidcheck"]
-            shares = Shares(names, ["rapidcheck"], {
-                "node": NodeStrategy.reserved, "rapidcheck": RapidCheck.reserved}, ["rapidcheck"])
-            while (total := sum(shares.spent.values())) < 1200:
-                seconds = max(total / 40, 1)
-                name = shares.next(dict.fromkeys(names, seconds))
-                shares.add(name, seconds, name != "rapidcheck", 0, seconds)
-            self.assertAlmostEqual(shares.spent["rapidcheck"] / total, 0.05, delta=0.02)
+    def test_the_others_divide_the_time_that_an_engine_leaves(self):
+        shares = Shares({"a": 3, "b": 1, "c": 4}, 100)
+        shares.next({"c": 20})
+        shares.retire(["c"])
+        self.assertEqual(shares.dues(), {"a": 60, "b": 20})
 
 
 class AllEnginesTest(unittest.TestCase):
-    SLOW = ("explore", "schedule_fuzz", "schedule_async_fuzz", "schedule_membership_fuzz",
-            "schedule_snapshot_fuzz", "node_fuzz")
-
     def campaign(self, names, seconds, jobs):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         program = Program(fake_raftproof.write(folder / "raftproof", explores=True))
+        fake_raftproof.write(folder / "raftproof_server")
         store, built = Store(folder / "store"), dict.fromkeys(targets.targets(), program.path)
         options = argparse.Namespace(strategy=None, engines=names, seconds=seconds, flags=[],
                                      mode="batch", program=None, subject=None, rest=[])
@@ -91,8 +62,8 @@ class AllEnginesTest(unittest.TestCase):
         return campaign
 
     def schedule(self, campaign, draw):
-        """Runs it in virtual time. Returns the seconds of each engine."""
-        shares, now = campaign.shares, 0
+        """Runs it in virtual time. Returns the start and the engine of each slice."""
+        shares, now, starts = campaign.shares, 0, []
         campaign.elapsed = lambda: now
         explorer = campaign.engines["explore"]  # It finishes no model here.
         explorer.unfinished = functools.cache(explorer.unfinished)
@@ -100,6 +71,7 @@ class AllEnginesTest(unittest.TestCase):
             if len(campaign.slices) < campaign.plan.jobs and campaign.left() > 0.2:
                 lengths = campaign.slice_lengths()
                 name = shares.next(lengths)
+                starts.append((now, name))
                 # libFuzzer counts whole seconds.
                 took = min(lengths[name] + draw.uniform(0, 2 if "_fuzz" in name else 0.2),
                            campaign.left())
@@ -109,22 +81,27 @@ class AllEnginesTest(unittest.TestCase):
                 continue
             now, _ = first = min(campaign.slices)
             ended = campaign.slices.pop(first)
-            grown = draw.random() * (0.01 if ended.engine.reserved else 1)
-            shares.add(ended.engine.name, ended.seconds(), grown, 0, ended.budget.seconds)
-        return shares.spent
+            shares.spent[ended.engine.name] += ended.seconds() - ended.budget.seconds
+        return starts
 
-    def test_each_gets_a_turn_and_its_reserved_part(self):
+    def test_each_gets_a_turn_and_its_share(self):
         named = ["strategies", "guided", "node", "server", "rapidcheck", "explore", "fuzz"]
         for names, seconds, jobs in ((None, 600, 2), (None, 1800, 1), (named, 1200, 2),
                                      (named, 1200, 16), (["all"], 18000, 2), (None, 60, 2),
                                      (None, 60, 1), (None, 60, 4)):
-            with self.subTest(seconds=seconds, jobs=jobs):
+            with self.subTest(names=names, seconds=seconds, jobs=jobs):
                 campaign = self.campaign(names, seconds, jobs)
-                spent = self.schedule(campaign, random.Random(seconds))
-                self.assertTrue(all(spent.values()), spent)
-                self.assertLessEqual(set(self.SLOW[:1 if seconds == 60 else None]), set(campaign.shares.reserved))
-                for name, part in campaign.shares.reserved.items():
-                    self.assertGreater(spent[name], 0.9 * part * seconds * jobs, name)
+                starts = self.schedule(campaign, random.Random(seconds))
+                self.assertEqual({name for time, name in starts if time < seconds / 3}, set(campaign.engines))
+                for name, share in campaign.shares.shares().items():
+                    due = share * seconds * jobs
+                    self.assertAlmostEqual(campaign.shares.spent[name], due, msg=name,
+                                           delta=max(0.1 * due, 4 * ("_fuzz" in name)))
+
+    def test_the_default_campaign_reaches_each_backend_at_once_and_has_few_slices(self):
+        starts = self.schedule(self.campaign(None, 60, 1), random.Random(1))
+        self.assertEqual({name for time, name in starts if time < 1.5}, {"mixed", "node", "server"})
+        self.assertLess(len(starts), 50)
 
 
 class LeftOutTest(unittest.TestCase):
@@ -140,6 +117,11 @@ class LeftOutTest(unittest.TestCase):
         self.assertEqual(goals.LeftOut([shard]).required(), [])
         self.assertEqual(goals.LeftOut([shard, shard]).required(),
                          [goals.Gap("core", "a", 120, 100)])
+
+    def test_runs_of_either_backend_repeat_a_gap_only_if_it_is_required(self):
+        shard = run(**{goals.EITHER: backend([], ["a"]), "node": backend(["a"], ["a"])})
+        self.assertEqual(goals.LeftOut([shard]).gaps, [])
+        self.assertEqual(goals.LeftOut([shard, shard]).required(), [goals.Gap(goals.EITHER, "a", 120, 100)])
 
     def test_a_goal_without_a_threshold_is_named_and_never_required(self):
         left_out = goals.LeftOut([run(subject=backend([], ["a"], enough=0))])

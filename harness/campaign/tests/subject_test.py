@@ -22,7 +22,6 @@ from ci.checks import subject_traces
 from ci.refreshing import seeds
 from harness.campaign import (
     falls,
-    firsts,
     fix_search,
     owner,
     records,
@@ -232,9 +231,6 @@ class SubjectTest(CampaignCase):
         row, = self.report()["falls"]
         self.assertIsNone(row["page"])
         self.assertIn("with --subject", self.campaign(2, "trace", row["name"]))
-        ours = Store(self.work / "ours")
-        firsts.postpone(ours, [f"1 --subject '{COMMAND}'"], "elsewhere")
-        self.campaign(0, *FIRST, "--runs", "1", store="ours")
         self.assertFalse((self.work / "started").exists())
 
         self.assertIn("Replaying",

@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator, Sequence
 
 from harness.campaign import goals
 from harness.campaign.campaign import Plan
-from harness.campaign.engines import choose, table
+from harness.campaign.engines import table
 from harness.campaign.engines.engine import Engine
 from harness.campaign.engines.strategies import MIXED, NODE, SERVER
 from harness.campaign.program import Program
@@ -103,9 +103,9 @@ class Worker:
         tests = {label: path for each in self.programs.properties.values() for label, path in each.items()}
 
         def engines(store: Store) -> list[Engine]:
-            return choose.reserve_for_slow_engines([self.rows[name].make(table.Context(
+            return [self.rows[name].make(table.Context(
                 self.program, store, ["--until-violation", *WATCHDOG * (name != SERVER)],
-                FUZZ_FLAGS, self.programs.fuzzers | tests)) for name in names], is_long=True)
+                FUZZ_FLAGS, self.programs.fuzzers | tests)) for name in names]
 
         def search(sieve: Sieve, plan: Plan) -> dict[str, int]:
             group = sieve.active
