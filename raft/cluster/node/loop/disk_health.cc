@@ -18,6 +18,7 @@ namespace {
 constexpr uint64_t kSlowTimeouts = 1;
 constexpr uint64_t kStalledTimeouts = 3;
 constexpr uint64_t kUnfitTimeouts = 10;
+constexpr uint64_t kHungTimeouts = 10;
 // An unfit member may be the only one whose log can win an election, or all
 // members may be unfit. The healthy ones have campaigned by this time.
 constexpr uint64_t kUnfitCampaignTimeouts = 2;
@@ -133,10 +134,20 @@ uint64_t DiskHealth::TimeoutsBeforeCampaign() const {
 // The other voters must be able to elect the successor without this member.
 // Voters take turns: a change that this member has not applied may have removed
 // all but one of them.
+//
+// A leader that has hung for long also counts the voters that it does not hear.
+// They may reach the successor, whom its heartbeats keep from campaigning or
+// voting. If only its state machine hangs, it can vote itself. A full leader
+// does not take that risk: it commits deletes, and as a follower that is needed
+// for the quorum it would use up its reserve.
 NodeId DiskHealth::Successor() const {
   const Tracker& tracker = core().tracker();
-  const auto can_vote = [this](NodeId id) -> uint64_t {
-    return ConditionOf(id).value_or(Condition::kSlow) != Condition::kSlow;
+  const bool hangs = HasWriteOlderThan(kHungTimeouts) ||
+                     apply_ticks_ > kHungTimeouts * timeout();
+  const auto can_vote = [&](NodeId id) -> uint64_t {
+    if (id == core().id()) return hangs && OwnCondition() != Condition::kSlow;
+    const std::optional<Condition> condition = ConditionOf(id);
+    return condition ? *condition != Condition::kSlow : hangs;
   };
   if (CommittedIndex(tracker.voters(), can_vote) != 1) return kNone;
   // A peer of an older version reports nothing, but it has to show a faster

@@ -42,6 +42,71 @@ TEST(StalledApply, StopDropsTheBacklog) {
   EXPECT_EQ(cluster.TextOf(2), cluster.TextOf(1));
 }
 
+enum class Part : uint8_t { kDisk, kStateMachine };
+
+// Nodes 2 and 3 are a healthy quorum. The leader reaches only node 2, which
+// therefore neither campaigns nor votes for node 3.
+class HungLeader : public testing::TestWithParam<Part> {
+ protected:
+  HungLeader() {
+    if (GetParam() == Part::kDisk) cluster_.disk(1).Hold();
+    cluster_.StallApply(1, GetParam() == Part::kStateMachine);
+  }
+
+  void ExpectTheOthersToTakeOver() {
+    cluster_.passes = [](const Message& message) {
+      return message.from == 2 || message.to == 2;
+    };
+    cluster_.Propose(1, "x");
+    cluster_.Tick(12 * kElection);
+    EXPECT_FALSE(cluster_.Leads(1));
+    for (const NodeId id : {2, 3}) {
+      const Ticket write = cluster_.Propose(id, "y");
+      cluster_.Tick(kElection);
+      ASSERT_EQ(write.times(), 1) << "at node " << id;
+      EXPECT_EQ(write.answer().outcome, Outcome::kApplied);
+    }
+  }
+
+  SteppedCluster cluster_;
+};
+
+INSTANTIATE_TEST_SUITE_P(DiskAndStateMachine, HungLeader,
+                         testing::Values(Part::kDisk, Part::kStateMachine));
+
+TEST_P(HungLeader, YieldsToTheOnlyFollowerThatItHears) {
+  ExpectTheOthersToTakeOver();
+}
+
+// In the joint membership, nodes 1 and 2 are no quorum.
+TEST_P(HungLeader, YieldsAlthoughItHasNotAppliedItsRemoval) {
+  ConfChangeV2 change = ChangeOf(ConfChangeType::kRemoveNode, 1);
+  change.transition = ConfChangeTransition::kJointExplicit;
+  cluster_.Change(1, change);
+  cluster_.Tick(2);
+  ASSERT_EQ(cluster_.At(2).applied, cluster_.At(1).last);
+  ASSERT_LT(cluster_.At(1).applied, cluster_.At(1).last);
+  ExpectTheOthersToTakeOver();
+}
+
+// A disk that recovers in time costs no election, and reads go on meanwhile.
+TEST_P(HungLeader, FirstWaitsIfTheOthersMayBeNoQuorum) {
+  cluster_.Isolate(3);
+  cluster_.Propose(1, "x");
+  const Term term = cluster_.At(1).term;
+  cluster_.Tick(10 * kElection);
+  EXPECT_EQ(cluster_.At(1).term, term);
+  cluster_.Tick(2 * kElection);
+  // Node 2 needs the vote of node 1, and so its disk.
+  EXPECT_EQ(cluster_.Leads(2), GetParam() == Part::kStateMachine);
+  cluster_.disk(1).Release();
+  cluster_.Tick(4 * kElection);
+  const Ticket write = cluster_.Propose(2, "y");
+  cluster_.Tick(kElection);
+  ASSERT_EQ(write.times(), 1);
+  EXPECT_EQ(write.answer().outcome, Outcome::kApplied);
+}
+
 TEST(Failover, TakesOneMoreTimeoutIfAllMembersAreUnfit) {
   for (const bool full : {true, false}) {
     SteppedCluster cluster;
