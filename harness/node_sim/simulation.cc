@@ -33,7 +33,7 @@ std::string DescribeStale(const std::string& path, const Trace& trace,
       "{} is stale: {}Search for the bug again. If the trace still fails with "
       "the bug, {}run `replay --accept`.",
       path, Describe(trace, regression),
-      regression.other_results != 0
+      regression.other_results != 0 || regression.of_original
           ? ""
           : fmt::format("set `accepted_no_ops: {}` in it, or ",
                         regression.result.no_ops));
@@ -94,6 +94,10 @@ SimulationResult ReplayTrace(const Workload& workload, const std::string& path,
     (*backend)->ClearError();
     trace->isolation_ms = 0;
     regression = replay();
+  }
+  if (regression.of_original) {
+    *trace = OriginalOf(*trace);
+    fmt::print(stderr, "raftproof: {}: {}", path, kOriginalFollows);
   }
   SearchRecord record = RecordOf(*trace, regression, !options.fail_if_stale);
   record.coverage.Add({.undecided = result.undecided});

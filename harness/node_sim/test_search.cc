@@ -31,33 +31,6 @@ std::string HowToRepeat(const RunSpec& run) {
       run.settings.isolation_ms != 0 ? " and .isolate = true" : "");
 }
 
-// Minimizing takes far less time if a short run has the same violation.
-Trace ShortestFailure(const std::shared_ptr<Backend>& backend, RunSpec run,
-                      const Fallen& failed, double seconds) {
-  constexpr uint64_t kShortSteps = 300;
-  constexpr int kShortRuns = 200;
-  Trace shortest = failed.trace;
-  if (IsCallsOnly(shortest)) return shortest;
-  const size_t prefix = run.from ? run.from->actions.size() : 0;
-  run.steps = kShortSteps;
-  const MakeRun make_run = RunsOfStrategies(backend);
-  minimize::Budget budget(kReplaysInATest, seconds, nullptr);
-  for (int i = 0;
-       i < kShortRuns && shortest.actions.size() > prefix + kShortSteps + 1;
-       ++i) {
-    if (!budget.Proceed(shortest.actions.size())) break;
-    ++run.seed;
-    const raft::Result<RunResult> done = make_run(run, nullptr);
-    if (!done) continue;
-    const auto& recorded = done->trace;
-    if (!recorded) continue;
-    const Trace& trace = *recorded;
-    if (trace.violation && SignatureOf(*trace.violation) == failed.signature)
-      shortest = trace;
-  }
-  return shortest;
-}
-
 // Bazel numbers the runs of --runs_per_test from 1.
 uint64_t SeedOffsetOfTestRun() {
   constexpr uint64_t kSeedsPerTestRun = 1'000'000'000;
@@ -127,9 +100,7 @@ void ReportFailure(const std::shared_ptr<Backend>& backend,
       options.watchdog_seconds.value_or(DefaultWatchdogSeconds(run.steps)));
   Trace trace = failed.trace;
   trace.backend = backend;
-  ReportViolation(trace, failed.violation, options, result, [&] {
-    return ShortestFailure(backend, run, failed, options.minimize_seconds);
-  });
+  ReportViolation(trace, failed.violation, options, result);
 }
 
 }  // namespace
@@ -175,9 +146,9 @@ raft::Result<std::string> StoreFailure(const Trace& trace,
   return path;
 }
 
-void ReportViolation(Trace trace, const invariants::Violation& violation,
-                     const SimulationOptions& options, SimulationResult& result,
-                     const std::function<Trace()>& shorten) {
+void ReportViolation(const Trace& trace, const invariants::Violation& violation,
+                     const SimulationOptions& options,
+                     SimulationResult& result) {
   const std::shared_ptr<Backend> backend = trace.backend;
   result.invariant = violation.invariant;
   result.evidence = violation.evidence;
@@ -199,8 +170,6 @@ void ReportViolation(Trace trace, const invariants::Violation& violation,
     return;
   }
   fmt::print(stderr, "Minimizing {} actions ...\n", trace.actions.size());
-  if (shorten) trace = shorten();
-  trace.backend = backend;
   const std::atomic<bool> interrupted = false;
   const auto [shortest, end] = MinimizeAloud(trace, options.minimize_seconds,
                                              interrupted, kReplaysInATest)

@@ -1,7 +1,6 @@
 // The random search and the failure report of Simulate and of scenarios.
 #pragma once
 
-#include <functional>
 #include <memory>
 #include <string>
 
@@ -24,11 +23,11 @@ raft::Result<std::string> StoreFailure(const Trace& trace,
                                        const std::string& out,
                                        const std::string& name);
 
-// Stores and prints a failure, and then minimizes and explains it. `shorten`,
-// if any, returns a better start for that. REQUIRES: `trace` has its backend.
-void ReportViolation(Trace trace, const invariants::Violation& violation,
-                     const SimulationOptions& options, SimulationResult& result,
-                     const std::function<Trace()>& shorten = nullptr);
+// Stores and prints a failure, and then minimizes and explains it.
+// REQUIRES: `trace` has its backend.
+void ReportViolation(const Trace& trace, const invariants::Violation& violation,
+                     const SimulationOptions& options,
+                     SimulationResult& result);
 
 // Makes runs like `run` until the first violation, and reports it. The
 // caller concludes.

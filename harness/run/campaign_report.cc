@@ -190,6 +190,8 @@ std::string Fell(const CampaignReport& report) {
         "    explanation: {}\n",
         fallen.trace.actions.size(), Plural(shortened.actions, "action"),
         Caveat(shortened.kept.end), shortened.kept.trace, shortened.kept.story);
+    if (shortened.kept.stands_in)
+      text += fmt::format("    {}\n", Wrapped(kStandInNote, TerminalWidth(), 4));
   }
   return text;
 }
@@ -262,6 +264,7 @@ nlohmann::json ViolationsOf(const CampaignReport& report) {
     violations.back()["minimized"] = {{"actions", shortened.actions},
                                       {"trace", shortened.kept.trace},
                                       {"story", shortened.kept.story}};
+    violations.back()["minimized"]["stands_in"] = shortened.kept.stands_in;
     violations.back()["minimized"]["minimal"] =
         shortened.kept.end == MinimizationEnd::kComplete;
   }

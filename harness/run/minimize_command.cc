@@ -24,6 +24,7 @@
 #include "harness/run/subject_search.h"
 #include "harness/run/watched_trace.h"
 #include "harness/trace/backend_flags_command.h"
+#include "harness/trace/regression.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/trace.h"
 #include "harness/trace/verdict/record_json_command.h"
@@ -66,6 +67,7 @@ std::string CertifiedText(const Options& options, Trace& trace) {
     return fmt::format("not certified: {}", certificate.error().Text());
   }
   if (certificate->shorter) {
+    certificate->shorter->original = std::move(trace.original);
     trace = std::move(*certificate->shorter);
     certificate->reason.clear();
   }
@@ -118,6 +120,7 @@ int KeepAndReport(const Options& options, const Trace& trace,
                              {"story", kept->story}};
     report["outside_fault_model"] = OutsideFaultModel(minimized.setup);
     if (options.certify) report["certified"] = certified;
+    report["stands_in"] = kept->stands_in;
     report["minimal"] = end == MinimizationEnd::kComplete;
     PrintJson(report);
     return cut_short ? 3 : 0;
@@ -150,6 +153,12 @@ int Run(Options& options) {
   }
   const auto attached = options.subject.Attach(*trace, &interrupted);
   if (!attached) return Refuse(attached.error().Text());
+  if (!trace->original.empty() &&
+      TestRegression(*trace, 0, [] { return false; }).of_original) {
+    *trace = OriginalOf(*trace);
+    fmt::print(stderr, "raftproof minimize: {}: {}", options.path,
+               kOriginalFollows);
+  }
   const bool is_fast = trace->backend->can(Capability::kValues);
   if (!is_fast && options.certify) {
     return Refuse("--certify does not work with drive=node");

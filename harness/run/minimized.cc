@@ -12,8 +12,8 @@
 #include <utility>
 
 #include "harness/flags/terminal.h"
+#include "harness/run/long_trace.h"
 #include "harness/trace/files.h"
-#include "harness/trace/minimize.h"
 #include "harness/view/presenter.h"
 
 namespace harness {
@@ -62,10 +62,10 @@ raft::Result<Minimized> MinimizeAloud(const Trace& trace, double seconds,
         }
         return !interrupted;
       });
-  raft::Result<Trace> minimized = Minimize(trace, budget);
+  raft::Result<Minimized> minimized =
+      MinimizeAnyLength(trace, budget, interrupted);
   if (terminal) fmt::print(stderr, "\n");
-  if (!minimized) return std::unexpected(minimized.error());
-  return Minimized{*std::move(minimized), budget.end()};
+  return minimized;
 }
 
 std::string_view Caveat(MinimizationEnd end) {
@@ -73,7 +73,8 @@ std::string_view Caveat(MinimizationEnd end) {
 }
 
 std::string ExplainMinimized(const Trace& minimized, MinimizationEnd end) {
-  const std::string text = StoryText(FramesOf(minimized, ""));
+  std::string text = StoryText(FramesOf(minimized, ""));
+  if (!minimized.original.empty()) text += fmt::format("{}\n", kStandInNote);
   if (end == MinimizationEnd::kComplete) return text;
   return fmt::format(
       "{}Minimization {}, so some steps may be irrelevant. The command "
@@ -89,7 +90,8 @@ raft::Result<Kept> Keep(const Trace& minimized, const std::string& path,
   Kept kept{.trace = path,
             .story = {},
             .story_text = ExplainMinimized(minimized, end),
-            .end = end};
+            .end = end,
+            .stands_in = !minimized.original.empty()};
   // Beside a device or a pipe nobody would look for it.
   std::error_code error;
   if (!std::filesystem::is_regular_file(path, error)) return kept;

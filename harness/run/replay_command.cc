@@ -201,19 +201,33 @@ int Refuse(const raft::Error& error) {
   return 2;
 }
 
-int RunRegression(const Options& options, const Trace& trace,
-                  nlohmann::json report) {
+// Continues with the original of a stand-in, and reports that.
+void SwitchToOriginal(const Options& options, Trace& trace,
+                      nlohmann::json& report) {
+  trace = OriginalOf(trace);
+  report["of_original"] = true;
+  report["recorded"] = FactsOf(trace);
+  if (!options.json) fmt::print("{}", kOriginalFollows);
+}
+
+int RunRegression(const Options& options, Trace trace, nlohmann::json report) {
   using Verdict = Regression::Verdict;
   const std::optional<raft::Error>& error = trace.backend->error();
   Regression regression =
       TestRegression(trace, options.other_seeds, [&] { return !error; });
   if (error) return Refuse(*error);
+  if (regression.of_original) SwitchToOriginal(options, trace, report);
   const bool accepts =
       options.accept &&
       Judge(RecordOf(trace, regression, /*tolerates_stale=*/true)).kind ==
           SearchVerdict::Kind::kPassed;
   if (accepts) {
-    const auto written = AcceptReplay(options.path, regression.result);
+    auto written =
+        AcceptReplay(options.path, regression.result, regression.of_original);
+    if (written && !trace.original.empty()) {
+      written = AcceptReplay(options.path, Replay(OriginalOf(trace)),
+                             /*of_original=*/true);
+    }
     if (!written) return Refuse(written.error());
     regression.accepted_no_ops = regression.result.no_ops;
     regression.other_results = 0;
@@ -276,12 +290,20 @@ int Replay(Options& options) {
   const auto attached = options.subject.Attach(*trace);
   if (!attached) return Refuse(attached.error());
   recorded.backend = trace->backend;
-  const nlohmann::json report = {{"recorded", FactsOf(recorded)}};
+  nlohmann::json report = {{"recorded", FactsOf(recorded)}};
   if (options.regression || options.accept) {
     // Also with other options, such as --ignore.
     trace->violation = recorded.violation;
     trace->fingerprints.clear();
     return RunRegression(options, *trace, report);
+  }
+  if (!trace->original.empty()) {
+    const Regression both = TestRegression(*trace, 0, [] { return false; });
+    report["original_is_stale"] = both.of_original && both.is_stale();
+    if (both.of_original && !both.is_stale()) {
+      SwitchToOriginal(options, *trace, report);
+      recorded = *trace;
+    }
   }
   if (!options.keep.empty()) *trace = Stripped(*std::move(trace));
   if (options.ignore_fingerprints) trace->fingerprints.clear();
@@ -295,13 +317,19 @@ int Replay(Options& options) {
     if (!written) return Refuse(written.error());
   }
   const auto contradictions = Contradictions(*trace, result);
+  const bool is_unproven = report.value("original_is_stale", false);
   if (options.json) {
     ShowJson(*trace, result, contradictions, report);
   } else {
     ShowText(*trace, result, contradictions);
     ShowChange(options, *trace, result);
+    if (is_unproven) {
+      fmt::print(
+          "This run stands in for a longer one, which is stale and may still "
+          "have its bug: see --regression.\n");
+    }
   }
-  return CodeOf(*trace, result, contradictions);
+  return is_unproven ? kOtherwise : CodeOf(*trace, result, contradictions);
 }
 
 void AddRegressionOptions(CLI::App& replay, Options& options) {

@@ -9,6 +9,7 @@
 #include "harness/action/liveness/lasting.h"
 #include "harness/trace/minimize/candidate.h"
 #include "harness/trace/minimize/shrinker.h"
+#include "harness/trace/minimize/splice.h"
 #include "harness/trace/minimize/trial.h"
 #include "harness/trace/replay.h"
 #include "harness/world/setup.h"
@@ -30,20 +31,17 @@ class Minimization {
   Minimization(const Trace& trace, minimize::Budget& budget)
       : trace_(trace), budget_(budget) {}
 
+  raft::Result<Trace> Splice() {
+    if (auto begun = Begin(); !begun) return std::unexpected(begun.error());
+    if (best_.cluster.settings.calls_only) return ConfirmBest();
+    Shrinker shrinker = NewShrinker();
+    minimize::Splice(shrinker, budget_, first_.at_end);
+    if (auto confirmed = Confirm(shrinker.best())) return *std::move(confirmed);
+    return ConfirmBest();
+  }
+
   raft::Result<Trace> Run() {
-    if (auto valid = backend_->Normalize(best_.cluster); !valid) {
-      return std::unexpected(valid.error());
-    }
-    first_ = RunTrial(InitialWorld(WithCandidate(trace_, best_)), best_.steps,
-                      {.wants_calls = true});
-    if (const auto& error = backend_->error()) return std::unexpected(*error);
-    if (!first_.violation) {
-      return raft::Fail(raft::ErrorCode::kBadConfig,
-                        "the trace has no violation");
-    }
-    signature_ = SignatureOf(*first_.violation);
-    best_.steps = first_.steps;
-    DropClusterIfNeedless();
+    if (auto begun = Begin(); !begun) return std::unexpected(begun.error());
     if (best_.cluster.settings.calls_only) {
       replayer_.UseCallsOf(best_.cluster);
     } else {
@@ -62,13 +60,32 @@ class Minimization {
       if (auto confirmed = Confirm(WithoutUnusedDigits(Shrink(cached))))
         return *std::move(confirmed);
     }
+    return ConfirmBest();
+  }
+
+ private:
+  raft::Result<void> Begin() {
+    if (auto valid = backend_->Normalize(best_.cluster); !valid) return valid;
+    first_ = RunTrial(InitialWorld(WithCandidate(trace_, best_)), best_.steps,
+                      {.wants_calls = true});
+    if (const auto& error = backend_->error()) return std::unexpected(*error);
+    if (!first_.violation) {
+      return raft::Fail(raft::ErrorCode::kBadConfig,
+                        "the trace has no violation");
+    }
+    signature_ = SignatureOf(*first_.violation);
+    best_.steps = first_.steps;
+    DropClusterIfNeedless();
+    return {};
+  }
+
+  raft::Result<Trace> ConfirmBest() {
     if (auto confirmed = Confirm(best_)) return *std::move(confirmed);
     if (const auto& error = backend_->error()) return std::unexpected(*error);
     return raft::Fail(raft::ErrorCode::kBadConfig,
                       "the violation does not recur in a new process");
   }
 
- private:
   Shrinker NewShrinker() {
     first_.steps = best_.steps;
     return {replayer_, budget_, best_.cluster, first_};
@@ -160,6 +177,10 @@ Trace Minimize(const Trace& trace, const MinimizeWatch& watch) {
 
 raft::Result<Trace> Minimize(const Trace& trace, minimize::Budget& budget) {
   return Minimization(trace, budget).Run();
+}
+
+raft::Result<Trace> Splice(const Trace& trace, minimize::Budget& budget) {
+  return Minimization(trace, budget).Splice();
 }
 
 }  // namespace harness

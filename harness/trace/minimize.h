@@ -25,4 +25,8 @@ Trace Minimize(const Trace& trace, const MinimizeWatch& watch = {});
 // recurs.
 raft::Result<Trace> Minimize(const Trace& trace, minimize::Budget& budget);
 
+// Only tries to remove long stretches (minimize/splice.h), which takes few and
+// short replays even if the trace is very long. Errors are those of Minimize.
+raft::Result<Trace> Splice(const Trace& trace, minimize::Budget& budget);
+
 }  // namespace harness

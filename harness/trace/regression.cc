@@ -54,10 +54,8 @@ bool IsDecided(const Regression& regression) {
          (violation && violation->invariant == "no_hang");
 }
 
-}  // namespace
-
-Regression TestRegression(Trace trace, uint64_t other_seeds,
-                          const std::function<bool()>& proceed) {
+Regression TestOneRun(Trace trace, uint64_t other_seeds,
+                      const std::function<bool()>& proceed) {
   trace.fingerprints.clear();
   const uint64_t recorded = trace.setup.jitter_seed;
   Regression regression;
@@ -84,6 +82,20 @@ Regression TestRegression(Trace trace, uint64_t other_seeds,
   if (regression.verdict == Verdict::kPassed && regression.other_results != 0)
     regression.verdict = Verdict::kOtherResults;
   return regression;
+}
+
+}  // namespace
+
+Regression TestRegression(const Trace& trace, uint64_t other_seeds,
+                          const std::function<bool()>& proceed) {
+  Regression own = TestOneRun(trace, other_seeds, proceed);
+  if (own.result.violation || trace.original.empty()) return own;
+  Regression original = TestOneRun(OriginalOf(trace), 0, proceed);
+  original.of_original = true;
+  const bool passes = own.verdict == Verdict::kPassed && !own.result.masked;
+  const bool decides = original.result.violation || original.result.masked ||
+                       (passes && original.verdict != Verdict::kPassed);
+  return decides ? original : own;
 }
 
 bool LacksRecordedCheck(const Trace& trace) {
@@ -177,23 +189,33 @@ std::string Describe(const Trace& trace, const Regression& regression) {
 }
 
 raft::Result<void> AcceptReplay(const std::string& path,
-                                const ReplayResult& replay) {
+                                const ReplayResult& replay, bool of_original) {
   constexpr std::string_view kField = "accepted_no_ops:";
   const raft::Result<std::string> old = ReadFile(path);
   if (!old) return std::unexpected(old.error());
+  // ToText indents the fields of the original.
+  const std::string indent = of_original ? "  " : "";
+  const std::string results = ResultsLine(replay.results);
+  const std::string accepted =
+      fmt::format("{}{}{}{} {}\n", results.empty() ? "" : indent, results,
+                  indent, kField, replay.no_ops);
   std::string text;
   for (std::string_view rest = *old; !rest.empty();) {
     const std::string_view line = rest.substr(0, rest.find('\n'));
     rest.remove_prefix(std::min(line.size() + 1, rest.size()));
-    if (!line.starts_with(kField) && !line.starts_with("results:"))
+    if (!line.starts_with(indent + std::string(kField)) &&
+        !line.starts_with(indent + "results:"))
       text += fmt::format("{}\n", line);
+    if (of_original && line.starts_with("original {")) text += accepted;
   }
-  text += ResultsLine(replay.results) +
-          fmt::format("{} {}\n", kField, replay.no_ops);
-  if (const raft::Result<Trace> parsed = ParseTrace(text); !parsed) {
-    return raft::Fail(raft::ErrorCode::kBadBytes,
-                      fmt::format("{}: cannot add `{}`: {}", path, kField,
-                                  parsed.error().Text()));
+  if (!of_original) text += accepted;
+  const raft::Result<Trace> parsed = ParseTrace(text);
+  if (!parsed || !text.contains(accepted)) {
+    return raft::Fail(
+        raft::ErrorCode::kBadBytes,
+        fmt::format("{}: cannot add `{}`: {}", path, kField,
+                    parsed ? "no line begins with `original {`"
+                           : std::string(parsed.error().Text())));
   }
   return WriteFile(path, text);
 }

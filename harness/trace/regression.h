@@ -39,6 +39,10 @@ struct Regression {
   std::vector<uint64_t> inapplicable;
   uint64_t other_results = 0;  // The recorded ones that differ or are missing.
 
+  // The trace is a stand-in that has no violation, and its original does not
+  // pass. All other fields are those of the original.
+  bool of_original = false;
+
   bool is_stale() const {
     return verdict == Verdict::kInapplicable ||
            verdict == Verdict::kOtherResults;
@@ -46,8 +50,9 @@ struct Regression {
 };
 
 // Replays `trace` without its fingerprints: with its own seed, and then with
-// up to `other_seeds` others, as long as `proceed` returns true.
-Regression TestRegression(Trace trace, uint64_t other_seeds,
+// up to `other_seeds` others, as long as `proceed` returns true. The original of
+// a stand-in follows, with its own seed.
+Regression TestRegression(const Trace& trace, uint64_t other_seeds,
                           const std::function<bool()>& proceed);
 
 // The record of that test. A stale trace makes it inconclusive, or with
@@ -60,13 +65,19 @@ bool LacksRecordedCheck(const Trace& trace);
 // `passed`, `reproduced`, `other_violation`, `inapplicable`, `unchecked` or
 // `other_results`.
 std::string_view NameOf(Regression::Verdict verdict);
-// Lines that give the reason for the verdict.
+// A line that introduces the result of a stand-in's original.
+inline constexpr std::string_view kOriginalFollows =
+    "the short run has no violation, but stands in for a longer one; this is "
+    "the result of that original\n";
+// Lines that give the reason for the verdict. With `of_original`, `trace` is
+// the original.
 std::string Describe(const Trace& trace, const Regression& regression);
 
 // Records the no-ops and the results of `replay` as accepted in the trace file
-// at `path`, and keeps all its other text. kIo, or kBadBytes if the file is not
-// a trace in text form.
+// at `path`, or in its original, and keeps all its other text. kIo, or
+// kBadBytes if the file is not a trace in text form.
 raft::Result<void> AcceptReplay(const std::string& path,
-                                const ReplayResult& replay);
+                                const ReplayResult& replay,
+                                bool of_original = false);
 
 }  // namespace harness

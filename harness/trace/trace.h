@@ -38,6 +38,9 @@ struct Trace {
   std::vector<std::string>
       ignore;                 // Only without `subject`, which has its own.
   uint32_t isolation_ms = 0;  // As in SubjectSettings, which has 0 here.
+  // Empty, or the one long run for which this short one stands in. That has the
+  // same signature, but may show another bug. See OriginalOf.
+  std::vector<Trace> original;
   // Not stored. A trace with `subject` needs it in order to be replayed.
   std::shared_ptr<Backend> backend;
   friend bool operator==(const Trace&, const Trace&) = default;
@@ -48,6 +51,10 @@ Cluster ClusterOf(const Trace& trace);
 void SetCluster(Trace& trace, Cluster cluster);
 // Never null. REQUIRES: a trace with `subject` has its backend.
 std::shared_ptr<Backend> BackendOf(const Trace& trace);
+
+// The original of a stand-in, with its backend, its isolation and the
+// violations that it ignores. REQUIRES: it has an original.
+Trace OriginalOf(const Trace& stand_in);
 
 // The named faults and requests of the trace's backend.
 const ActionTable& ActionsOf(const Trace& trace);

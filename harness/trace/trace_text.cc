@@ -146,13 +146,12 @@ std::string ResultsLine(const std::vector<uint32_t>& results) {
              : fmt::format("results: [{}]\n", fmt::join(results, ", "));
 }
 
+namespace {
+
 // The count comes first, so that a truncated file still has it.
-std::string ToText(const Trace& trace) {
-  std::string text = fmt::format(
-      "# proto-file: harness/trace/trace.proto\n"
-      "# proto-message: raftproof.Trace\n"
-      "action_count: {}\nformat: {}\n",
-      trace.actions.size(), kTraceFormat);
+std::string FieldLines(const Trace& trace) {
+  std::string text = fmt::format("action_count: {}\nformat: {}\n",
+                                 trace.actions.size(), kTraceFormat);
   text += NumberLine("fingerprint_version", trace.fingerprint_version);
   if (!trace.strategy.empty())
     text += StringLines("strategy", {trace.strategy});
@@ -178,6 +177,26 @@ std::string ToText(const Trace& trace) {
     text += fmt::format("accepted_no_ops: {}\n", *trace.accepted_no_ops);
   return text + StringLines("ignore", trace.ignore) +
          NumberLine("isolation_ms", trace.isolation_ms);
+}
+
+}  // namespace
+
+std::string ToText(const Trace& trace) {
+  std::string text =
+      "# proto-file: harness/trace/trace.proto\n"
+      "# proto-message: raftproof.Trace\n" +
+      FieldLines(trace);
+  if (trace.original.empty()) return text;
+  Trace original = trace.original.front();
+  original.backend = trace.backend;
+  text +=
+      "# The run above stands in for this longer one, which may show another "
+      "bug.\noriginal {\n";
+  for (const char c : FieldLines(original)) {
+    if (text.back() == '\n') text += "  ";
+    text += c;
+  }
+  return text + "}\n";
 }
 
 }  // namespace harness

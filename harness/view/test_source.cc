@@ -68,6 +68,11 @@ std::string TestSourceOf(const Trace& trace, const Frames& frames,
       trace.backend->properties.empty()) {
     text += "  FAIL() << \"Replace this line with the scenario's Always.\";\n";
   }
+  if (!trace.original.empty()) {
+    text +=
+        "  FAIL() << \"This run stands in for a longer one. Keep the trace "
+        "file as a test too, and delete this line.\";\n";
+  }
   const std::vector<std::string> story = SentencesOf(frames);
   std::vector<std::string> comments(trace.actions.size() + 1);
   for (size_t i = 1; i < story.size(); ++i) {

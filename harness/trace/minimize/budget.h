@@ -40,12 +40,21 @@ class Budget {
   Budget(uint64_t replays, double seconds, MinimizeWatch watch)
       : replays_max_(replays), seconds_(seconds), watch_(std::move(watch)) {}
 
+  // Returns a budget for one stage, with `share` of this one's limits. It also
+  // ends when this one does, which outlives it. Whatever the time limit, it has
+  // a limit of replays too. Only a stage's own parts count against it: the
+  // replays of a whole budget remain for the work after its stages.
+  Budget Part(double share);
+  // As given, but at most what the core replays in half a minute.
+  uint64_t replays() const;
+
   // Returns false, from then on, if no more replay may begin. `best` is the
   // length of the shortest run so far.
   bool Proceed(size_t best);
   // Counts a replay of so many actions.
   void Spend(uint64_t actions);
-  void Interrupt() { end_ = MinimizationEnd::kInterrupted; }
+  void Interrupt();
+  uint64_t spent() const { return spent_; }
 
   // kComplete until the budget has ended the minimization.
   MinimizationEnd end() const { return end_; }
@@ -56,6 +65,7 @@ class Budget {
  private:
   double SpentShare() const;
 
+  Budget* parent_ = nullptr;
   uint64_t replays_max_;
   double seconds_;
   MinimizeWatch watch_;

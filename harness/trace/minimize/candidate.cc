@@ -61,9 +61,13 @@ Trace WithCandidate(Trace trace, const Candidate& candidate) {
 }
 
 Candidate WithoutRange(const Candidate& candidate, size_t begin, size_t end) {
-  Candidate rest = candidate;
-  rest.steps.erase(rest.steps.begin() + static_cast<ptrdiff_t>(begin),
-                   rest.steps.begin() + static_cast<ptrdiff_t>(end));
+  const std::vector<Step>& steps = candidate.steps;
+  Candidate rest = {candidate.cluster, {}};
+  rest.steps.reserve(steps.size() - (end - begin));
+  rest.steps.assign(steps.begin(),
+                    steps.begin() + static_cast<ptrdiff_t>(begin));
+  rest.steps.insert(rest.steps.end(),
+                    steps.begin() + static_cast<ptrdiff_t>(end), steps.end());
   return rest;
 }
 

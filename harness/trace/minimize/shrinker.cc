@@ -51,6 +51,11 @@ void Shrinker::Unroll() {
   TryWith({best_.cluster, std::move(unrolled.steps)}, Renaming::kNone);
 }
 
+bool Shrinker::TryOnce(const Candidate& candidate) {
+  length_max_ = best_.steps.size() - 1;
+  return TryWith(candidate, Renaming::kNearest);
+}
+
 void Shrinker::Reduce() {
   thorough_ = replayer_.is_fast();
   CutUnrelated();

@@ -37,6 +37,8 @@ class Shrinker {
   void Shrink();
   // Replaces a liveness phase with a safety violation by its actions.
   void Unroll();
+  // Replays a shorter candidate once. Returns true if it has become best().
+  bool TryOnce(const Candidate& candidate);
 
  private:
   using Variants = std::vector<Action> (*)(const Step&, const Setup&);
