@@ -116,6 +116,9 @@ class Host {
   // into a fault of its own.
   virtual void Fit(const World& /*world*/, Action& /*action*/) const {}
 
+  // False for a fault or call that the settings keep searches from drawing.
+  virtual bool IsSwitchedOn(const Action& /*action*/) const { return true; }
+
   // What the nodes have, as coverage goals need it.
   virtual invariants::Mechanisms mechanisms(const World& world) const {
     return CoreMechanisms(world.setup());

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/action/host.h"
+#include "harness/action/named/file_sites.h"
 #include "harness/action/timeline.h"
 #include "harness/action/workload_counts.h"
 #include "raft/transport/node_messages.h"
@@ -76,6 +77,8 @@ class WorkloadHost : public Host {
   // Null for the library's own workloads. REQUIRES: the same.
   virtual const ReturnedResults* results() const = 0;
   virtual ChunkCounts chunks() const = 0;
+  // Of all nodes together. REQUIRES: no other copy of the world has continued.
+  virtual FileSiteCounts file_sites() const = 0;
   // After a violation: runs that may repeat it without a cluster.
   virtual std::vector<CallsRun> AsCalls() const = 0;
 };
@@ -99,6 +102,12 @@ inline const VirtualTimeHost* VirtualTimeOf(const World& world) {
 inline std::vector<std::string> InputsOf(const World& world) {
   const WorkloadHost* const host = WorkloadOf(world);
   return host == nullptr ? std::vector<std::string>() : host->Inputs();
+}
+
+// Empty except for threaded nodes.
+inline FileSiteCounts FileSitesOf(const World& world) {
+  const WorkloadHost* const host = WorkloadOf(world);
+  return host == nullptr ? FileSiteCounts() : host->file_sites();
 }
 
 // Null without a user's state machine.

@@ -254,12 +254,14 @@ class Campaign {
   }
 
   void AddExpected(const RunSpec& run, const RunResult& done) {
-    const uint64_t steps = std::min(done.record.actions, run.steps);
+    const uint64_t steps =
+        std::min(done.record.actions, StepsOf(run, done.strategy));
     const bool is_node = done.capabilities.Has(Capability::kInputQueue);
     // One assignment selects the node.
     const bool is_drawn = run.pinned.size() <= (is_node ? 1 : 0);
-    const bool is_sample = is_drawn && steps >= kMeasuredSteps && run.settles &&
-                           !run.depth && !done.cut_short && !done.violation;
+    const bool is_sample = is_drawn && steps >= MeasuredSteps(done.strategy) &&
+                           run.settles && !run.depth && !done.cut_short &&
+                           !done.violation;
     const auto* const sample = is_sample ? &done.record.milestones : nullptr;
     if (!is_node) {
       result_.expected.Add(done.setup, done.strategy, done.record.actions,

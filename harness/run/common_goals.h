@@ -16,7 +16,7 @@ inline constexpr uint64_t kRunsForACommonGoal = 200;
 
 using GoalSet = std::bitset<invariants::kMilestones>;
 
-// The shares were measured in eligible runs of kMeasuredSteps steps, with all
+// The shares were measured in eligible runs of MeasuredSteps steps, with all
 // settings drawn. Empty for a strategy that was not measured.
 GoalSet CommonGoalsOfTheCore(std::string_view strategy);
 GoalSet CommonGoalsOfTheNode(std::string_view strategy);

@@ -124,15 +124,15 @@ void Expected::Add(const Setup& setup, std::string_view strategy,
 void Expected::AddNode(const Setup& setup, invariants::Mechanisms mechanisms,
                        std::string_view strategy, uint64_t steps,
                        const invariants::Milestones* sample) {
-  if (steps < kMeasuredSteps || setup.nodes < 3) return;
+  if (steps < MeasuredSteps(strategy) || setup.nodes < 3) return;
   const GoalSet common = CommonGoalsOfTheNode(strategy);
   for (size_t i = 0; i < actions_.size(); ++i) {
     const auto milestone = static_cast<Milestone>(i);
     const uint64_t needed = NodeActionsFor(milestone, strategy);
     if (needed == 0 || !invariants::Applies(milestone, mechanisms)) continue;
     // A longer run has no other options, so it counts for no more.
-    Count(milestone, kMeasuredSteps * ActionsFor(milestone) / needed, sample,
-          common);
+    Count(milestone, MeasuredSteps(strategy) * ActionsFor(milestone) / needed,
+          sample, common);
   }
 }
 

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/run/common_goals.h"
+#include "harness/strategy/strategies.h"
 #include "harness/world/setup.h"
 #include "invariants/goal_needs.h"
 #include "invariants/milestones.h"
@@ -22,7 +23,9 @@ namespace harness {
 uint64_t ActionsFor(invariants::Milestone milestone);
 
 // The rates were measured in runs of this length, with all options drawn.
-inline constexpr uint64_t kMeasuredSteps = 2000;
+inline uint64_t MeasuredSteps(std::string_view strategy) {
+  return strategy == kLively ? 1000 : 2000;
+}
 
 // Returns the actions of such runs, among those to which `goal` applies, after
 // which it must have been reached. 0: `strategy` reaches it too rarely.

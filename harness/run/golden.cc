@@ -24,8 +24,6 @@ constexpr uint64_t kSeeds = 6;
 std::vector<GoldenRun> GoldenRuns() {
   std::vector<GoldenRun> runs;
   for (const StrategyRow& row : Strategies()) {
-    // The file pins the strategies that this library's runs draw.
-    if (row.share == 0) continue;
     for (uint64_t drive = 0; drive < kDrives; ++drive) {
       for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
         runs.push_back(
@@ -40,7 +38,7 @@ GoldenRun Perform(GoldenRun run) {
   const StrategyRow* row = FindStrategy(run.strategy);
   RAFT_CHECK(row != nullptr, "unknown strategy '{}'", run.strategy);
   Random random(run.seed);
-  Setup setup = DrawSetup(random);
+  Setup setup = DrawPlainSetup(random);
   setup.drive = run.drive;
   setup.threads =
       run.drive >= static_cast<uint64_t>(Drive::kAsync) ? run.seed % 2 : 0;

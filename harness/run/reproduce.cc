@@ -12,9 +12,7 @@ std::string ReproduceCommand(const RunSpec& run,
                              std::optional<double> watchdog_seconds) {
   std::string command =
       fmt::format("{} run --seed {} --runs 1", ShellWord(Called()), run.seed);
-  if (run.steps != RunSpec().steps) {
-    command += fmt::format(" --steps {}", run.steps);
-  }
+  if (!run.shortens) command += fmt::format(" --steps {}", run.steps);
   if (!run.strategy.empty()) command += " --strategy " + run.strategy;
   if (run.depth) command += fmt::format(" --depth {}", *run.depth);
   for (const std::string& assignment : run.pinned) {

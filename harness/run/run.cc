@@ -10,6 +10,7 @@
 #include "harness/action/host.h"
 #include "harness/action/host_parts.h"
 #include "harness/action/look_at.h"
+#include "harness/strategy/file_aims.h"
 #include "harness/strategy/strategies.h"
 #include "harness/trace/end_of_run.h"
 #include "harness/trace/replay.h"
@@ -20,12 +21,11 @@ namespace harness {
 namespace {
 
 // The one that is named, or one that is drawn.
-raft::Result<const StrategyRow*> Choose(const RunSpec& spec, bool for_subject,
+raft::Result<const StrategyRow*> Choose(const RunSpec& spec, bool is_core,
                                         Random& random) {
   const bool named = !spec.strategy.empty();
-  const StrategyRow* row = named         ? FindStrategy(spec.strategy)
-                           : for_subject ? &DrawSubjectStrategy(random)
-                                         : &DrawStrategy(random);
+  const StrategyRow* row =
+      named ? FindStrategy(spec.strategy) : &DrawRunStrategy(is_core, random);
   if (row == nullptr) {
     return raft::Fail(raft::ErrorCode::kBadConfig,
                       "unknown strategy '" + spec.strategy + "'");
@@ -43,9 +43,8 @@ raft::Result<std::unique_ptr<Strategy>> MakeStrategy(const RunSpec& spec,
                                                      Random& random,
                                                      RunRecipe& recipe) {
   constexpr uint64_t kInheritPercent = 75;
-  const bool from_all =
-      !world.can(Capability::kValues) || (spec.guided && random.Below(2) == 0);
-  const raft::Result<const StrategyRow*> chosen = Choose(spec, from_all, random);
+  const raft::Result<const StrategyRow*> chosen =
+      Choose(spec, world.can(Capability::kValues), random);
   if (!chosen) return std::unexpected(chosen.error());
   const bool inherits =
       spec.parent != nullptr && random.Below(100) < kInheritPercent &&
@@ -54,11 +53,15 @@ raft::Result<std::unique_ptr<Strategy>> MakeStrategy(const RunSpec& spec,
   recipe.weights = inherits ? spec.parent->weights : random.state();
   const StrategyRow& row = *recipe.strategy;
   const Random weights(recipe.weights);
-  auto strategy = spec.depth ? row.make_with_depth(world.setup(), spec.steps,
+  const uint64_t steps = StepsOf(spec, row.name);
+  auto strategy = spec.depth ? row.make_with_depth(world.setup(), steps,
                                                    *spec.depth, weights)
-                             : row.make(world.setup(), spec.steps, weights);
+                             : row.make(world.setup(), steps, weights);
   if (inherits) strategy->Reseed(random);
-  return strategy;
+  if (spec.parent == nullptr || spec.parent->aims.empty()) return strategy;
+  return std::make_unique<WithFileAims>(world.setup(), spec.parent->aims, steps,
+                                        std::move(strategy),
+                                        Random(random.Next()));
 }
 
 class FixedActions final : public Strategy {
@@ -123,8 +126,8 @@ void SubtractPrefix(const Record& prefix, Record& record) {
 // RunIn reads only these parts of the spec.
 IsolatedRun RunInChild(const RunSpec& spec, Random random) {
   const auto fields = [](auto& of) {
-    return std::tie(of.seed, of.steps, of.strategy, of.depth, of.settles,
-                    of.looks, of.audits, of.guided);
+    return std::tie(of.seed, of.steps, of.shortens, of.strategy, of.depth,
+                    of.settles, of.looks, of.audits, of.guided);
   };
   using Fields = decltype(fields);
   const auto run = [](World& world, std::string_view packed,
@@ -266,6 +269,7 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
   result.strategy = is_calls    ? "calls"
                     : is_coarse ? "server"
                                 : result.recipe.strategy->name;
+  if (!is_coarse) steps = StepsOf(spec, result.strategy);
   result.setup = result.recipe.cluster.setup = setup;
   result.capabilities = world.capabilities;
   world.wants_notes = false;
@@ -298,6 +302,7 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
   SortUnique(seen_);
   result.features = seen_;
   result.scheduled_goals = GoalsAfter(prefix, world.record);
+  if (spec.guided) result.file_sites = FileSitesOf(world);
   const bool whole = !result.violation && !result.cut_short;
   if (whole && spec.settles) {
     actions_.push_back(

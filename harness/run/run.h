@@ -14,6 +14,7 @@
 #include "harness/action/apply.h"
 #include "harness/action/backend/backend.h"
 #include "harness/action/backend/cluster.h"
+#include "harness/action/named/file_sites.h"
 #include "harness/run/guide/recipe.h"
 #include "harness/strategy/shape.h"
 #include "harness/strategy/strategy.h"
@@ -30,6 +31,7 @@ namespace harness {
 struct RunSpec {
   uint64_t seed = 1;
   uint64_t steps = 2000;  // Actions, unless something falls before.
+  bool shortens = false;  // A lively run has only half of them.
   // A name of the table of strategies; empty: drawn from the seed.
   std::string strategy;
   // For a named strategy that has one (strategies.h), at least 1. If it is not
@@ -41,9 +43,7 @@ struct RunSpec {
   bool looks = false;          // At what RunResult::features says.
   bool keeps_actions = false;  // Though nothing falls.
   bool audits = false;         // See Applier::audits.
-  // The run is part of a guided search, in which the core too draws from all
-  // strategies.
-  bool guided = false;
+  bool guided = false;         // The run is part of a guided search.
   // If set, the run is a variation of this recipe. The seed decides what
   // changes; `pinned` and `strategy` still hold.
   std::shared_ptr<const RunRecipe> parent;
@@ -55,6 +55,10 @@ struct RunSpec {
   std::string from_path;
 };
 
+inline uint64_t StepsOf(const RunSpec& spec, std::string_view strategy) {
+  return spec.shortens && strategy == kLively ? spec.steps / 2 : spec.steps;
+}
+
 struct RunResult {
   Setup setup;
   Capabilities capabilities;
@@ -62,6 +66,7 @@ struct RunResult {
   RunRecipe recipe;
   Record record;  // Its counts leave out the actions of `from`.
   invariants::Milestones scheduled_goals;  // Before the liveness phase.
+  FileSiteCounts file_sites;               // The same, in a guided search.
   RunCoverage coverage;
   std::optional<invariants::Violation> violation;
   // Up to the violation; without one only if they are kept.

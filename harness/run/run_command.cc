@@ -63,7 +63,7 @@ std::string CommandOf(const Options& options, const Fallen& fallen) {
   run.seed = fallen.seed;
   run.parent = fallen.parent;
   return ReproduceCommand(run, options.spec.watchdog_seconds) +
-         SubjectArguments(options.subject, options.spec);
+         options.subject.AsArguments();
 }
 
 std::string Rate(const CampaignResult& result) {
@@ -249,7 +249,10 @@ int Search(Options& options) {
   }
   if (auto made = MakeOutFolder(options.folder); !made)
     return fail(made.error());
-  if (!options.has_steps) spec.first.steps = DefaultSteps(**backend);
+  if (!options.has_steps) {
+    spec.first.steps = DefaultSteps(**backend);
+    spec.first.shortens = spec.first.steps == RunSpec().steps;
+  }
   const std::string name = (*backend)->info().name;
   const bool has_levels = !(*backend)->can(Capability::kValues);
   auto result = RunAloud(options);
@@ -344,7 +347,8 @@ void AddRunCommand(CLI::App& app, int& exit_code,
       ->transform(Time());
   run->add_option(
          "--steps", spec.first.steps,
-         fmt::format("actions per run, before the liveness phase{}",
+         fmt::format("actions per run, before the liveness phase; by default "
+                     "half as many in a lively run{}",
                      backends.adapter ? "; 500 with --subject" : ""))
       ->capture_default_str()
       ->transform(Count(100000000));

@@ -39,8 +39,4 @@ SubjectStats StatsOf(std::string name, const BackendFlags& flags);
 raft::Result<void> StoreViolations(const std::string& folder,
                                    const CampaignResult& result);
 
-// Returns what ReproduceCommand lacks for a run of --subject, or nothing.
-std::string SubjectArguments(const BackendFlags& flags,
-                             const CampaignSpec& spec);
-
 }  // namespace harness

@@ -117,17 +117,6 @@ raft::Result<const Backend*> PrepareBackends(BackendFlags& flags,
   return backend->get();
 }
 
-std::string SubjectArguments(const BackendFlags& flags,
-                             const CampaignSpec& spec) {
-  if (!flags.given()) return "";
-  std::string text = flags.AsArguments();
-  // ReproduceCommand omits the core's default, which is not a subject's.
-  if (spec.first.steps == RunSpec().steps) {
-    text += " --steps " + std::to_string(spec.first.steps);
-  }
-  return text;
-}
-
 SubjectStats StatsOf(std::string name, const BackendFlags& flags) {
   return {.name = std::move(name),
           .requests = flags.usage().requests,

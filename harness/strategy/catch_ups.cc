@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "harness/strategy/node_masks.h"
 #include "invariants/view.h"
 
 namespace harness {

@@ -9,6 +9,11 @@
 
 namespace harness {
 
+// About so many actions do the work of one action of the core.
+inline uint64_t ActionsPerStep(const World& world) {
+  return world.can(Capability::kInputQueue) ? 3 : 1;
+}
+
 struct HeldFlow {
   raft::NodeId syncs_of = raft::kNone;
   raft::NodeId messages_to = raft::kNone;

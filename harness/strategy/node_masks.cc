@@ -14,6 +14,19 @@ uint64_t VoterMask(const World& world, raft::NodeId id) {
   return mask;
 }
 
+raft::NodeId NewestLeader(const World& world) {
+  raft::NodeId newest = raft::kNone;
+  raft::Term newest_term = 0;
+  for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
+    if (!world.member(id).leads()) continue;
+    const raft::Term term = world.member(id).View().term;
+    if (term < newest_term) continue;
+    newest = id;
+    newest_term = term;
+  }
+  return newest;
+}
+
 uint64_t JoinerMask(const World& world, uint64_t voters) {
   uint64_t mask = 0;
   for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {

@@ -16,6 +16,9 @@ constexpr uint64_t NodeMask(raft::NodeId id) {
 // The voters in the configuration of `id`; 0 if it is kNone or down.
 uint64_t VoterMask(const World& world, raft::NodeId id);
 
+// The leader with the highest term, or kNone.
+raft::NodeId NewestLeader(const World& world);
+
 // The nodes outside `voters` that may become voters.
 uint64_t JoinerMask(const World& world, uint64_t voters);
 

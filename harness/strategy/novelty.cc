@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/strategy/node_masks.h"
 #include "invariants/view.h"
 #include "raft/base/fingerprint.h"
 

@@ -2,6 +2,7 @@
 
 #include "harness/action/host.h"
 #include "harness/action/named/node_faults.h"
+#include "harness/strategy/node_masks.h"
 
 namespace harness {
 

@@ -61,19 +61,6 @@ Scenario::Step Scenario::DrawRequest() {
           OneIn(local ? 2 : 8) ? Target::kAnyNode : Target::kNewestLeader};
 }
 
-raft::NodeId Scenario::NewestLeader(const World& world) {
-  raft::NodeId newest = raft::kNone;
-  raft::Term newest_term = 0;
-  for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
-    if (!world.member(id).leads()) continue;
-    const raft::Term term = world.member(id).View().term;
-    if (term < newest_term) continue;
-    newest = id;
-    newest_term = term;
-  }
-  return newest;
-}
-
 raft::NodeId Scenario::DrawNode(uint64_t mask) {
   return DrawFromMask(mask == 0 ? all_ : mask, random_);
 }

@@ -78,8 +78,6 @@ class Scenario : public Strategy {
   // A request of a client or an operator, from this run's mix of them.
   Step DrawRequest();
   bool OneIn(uint64_t count) { return random_.Below(count) == 0; }
-  // The leader with the highest term, or kNone.
-  static raft::NodeId NewestLeader(const World& world);
 
   Random random_;
   std::deque<Step> steps_;

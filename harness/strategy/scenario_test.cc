@@ -236,7 +236,7 @@ TEST(Strategies, AimedOnesAreDrawnForSubjectsOnly) {
   }
   EXPECT_FALSE(native.contains("episodes"));
   EXPECT_FALSE(native.contains("novelty"));
-  EXPECT_EQ(subject.size(), Strategies().size());
+  EXPECT_EQ(subject.size(), Strategies().size() - 1);  // All but `lively`.
 }
 
 }  // namespace

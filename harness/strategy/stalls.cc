@@ -4,6 +4,7 @@
 
 #include "harness/action/action.h"
 #include "harness/action/named/node_faults.h"
+#include "harness/strategy/node_masks.h"
 
 namespace harness {
 

@@ -13,8 +13,10 @@
 #include "harness/strategy/opening.h"
 #include "harness/strategy/pct.h"
 #include "harness/strategy/phases.h"
+#include "harness/strategy/provoked.h"
 #include "harness/strategy/random_walk.h"
 #include "harness/strategy/repairs.h"
+#include "harness/strategy/revived.h"
 #include "harness/strategy/slowed_down.h"
 #include "harness/strategy/stalls.h"
 #include "harness/strategy/timed.h"
@@ -174,6 +176,23 @@ std::unique_ptr<Strategy> MakeEpisodes(const Setup& setup, uint64_t steps,
                                    std::move(episodes), own);
 }
 
+std::unique_ptr<Strategy> MakeLively(const Setup& setup, uint64_t steps,
+                                     Random random) {
+  const StrategyRow& row = DrawSubjectStrategy(random);
+  auto strategy = row.make(setup, steps, Random(random.Next()));
+  if (random.Below(2) == 0) {
+    const Habits all = {
+        .writes = true, .changes = true, .reads = true, .snapshots = true};
+    strategy = std::make_unique<Eager>(std::move(strategy), all,
+                                       Random(random.Next()));
+  }
+  if (random.Below(8) != 0) {
+    strategy = std::make_unique<Provoked>(setup, std::move(strategy),
+                                          Random(random.Next()));
+  }
+  return std::make_unique<Revived>(std::move(strategy), random);
+}
+
 constexpr auto kStrategies = std::to_array<StrategyRow>({
     {"random", "picks each action at random, with fixed weights",
      MakeWarm<MakeRandom>, 3},
@@ -196,7 +215,6 @@ constexpr auto kStrategies = std::to_array<StrategyRow>({
      "small groups of nodes take turns to run in isolation, and one node of "
      "each group campaigns; some nodes are slow",
      MakeWarm<MakeTurns>, 5},
-    // A share would change the run that each seed gives in this library.
     {"episodes",
      "sends a few requests, crashes or isolates a node at a change of its "
      "state, partitions the cluster and uses both sides",
@@ -205,6 +223,10 @@ constexpr auto kStrategies = std::to_array<StrategyRow>({
      "crashes or isolates nodes in the abstract states that the run has seen "
      "least",
      MakeScenario<Novelty>, 0, nullptr, 4},
+    {kLively,
+     "draws one of the other strategies, pauses its faults when commits stall, "
+     "and inserts rare faults and calls while there is a leader",
+     MakeLively, 0},
 });
 
 const StrategyRow& DrawByShare(uint32_t StrategyRow::* share, Random& random) {
@@ -235,6 +257,12 @@ const StrategyRow& DrawStrategy(Random& random) {
 
 const StrategyRow& DrawSubjectStrategy(Random& random) {
   return DrawByShare(&StrategyRow::subject_share, random);
+}
+
+const StrategyRow& DrawRunStrategy(bool is_core, Random& random) {
+  constexpr uint64_t kPlainOneIn = 8;
+  if (random.Below(kPlainOneIn) != 0) return *FindStrategy(kLively);
+  return is_core ? DrawStrategy(random) : DrawSubjectStrategy(random);
 }
 
 }  // namespace harness

@@ -40,6 +40,13 @@ const StrategyRow& DrawStrategy(Random& random);
 // The same by their `subject_share`.
 const StrategyRow& DrawSubjectStrategy(Random& random);
 
+// The strategy that runs any other one in a cluster that keeps committing.
+inline constexpr std::string_view kLively = "lively";
+
+// The strategy of a run or segment: kLively in 7 of 8, and else one of the two
+// draws above, so that no schedule becomes unreachable.
+const StrategyRow& DrawRunStrategy(bool is_core, Random& random);
+
 // The default length of a run. Actions in a child process cost far more, and
 // short runs minimize better.
 inline uint64_t DefaultSteps(const Backend& backend) {

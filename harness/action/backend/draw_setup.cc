@@ -18,8 +18,6 @@ uint64_t DrawMask(Random& random) {
   return draw < 2 ? 0 : draw == 2 ? 511 : mixed;
 }
 
-// Files cost a fifth of the speed only. But what a cluster does wrong shows over
-// the abstract disk as well, and storage has checks of its own.
 Drive DrawDrive(Random& random) {
   const uint64_t draw = random.Below(16);
   return draw == 0   ? Drive::kDisk
@@ -60,6 +58,25 @@ void DrawRareOptions(Setup& setup) {
   if (random.Below(16) == 0) setup.sessions_kept = 1 + random.Below(3);
   if (on_files && setup.threads == 0) setup.direct_storage = random.Below(2);
   if (on_files) setup.synced_file = random.Below(4) != 0;
+}
+
+// Brings the share of the real disk log to 30%, and switches on more of the
+// options that cost no time.
+void Enrich(Setup& setup) {
+  Random random(~setup.jitter_seed);
+  if (random.Below(4) == 0) {
+    setup.drive = static_cast<uint64_t>(Drive::kDisk);
+    setup.threads = setup.jitter_seed & 1;
+    DrawRareOptions(setup);
+  }
+  for (const auto mask :
+       {&Setup::pre_vote, &Setup::check_quorum, &Setup::batch_appends,
+        &Setup::merge_acknowledgements, &Setup::v1_changes}) {
+    if (setup.*mask != 0 || random.Below(2) == 0) continue;
+    setup.*mask = DrawMask(random);
+  }
+  if (random.Below(2) == 0) setup.extended_checks = 1;
+  if (random.Below(4) == 0) setup.slow_reads = 1;
 }
 
 // Which fields somebody chose.
@@ -130,6 +147,12 @@ raft::Result<Setup> DrawSetup(Random& random,
 }
 
 Setup DrawSetup(Random& random) {
+  Setup setup = DrawPlainSetup(random);
+  Enrich(setup);
+  return setup;
+}
+
+Setup DrawPlainSetup(Random& random) {
   Setup setup;
   const uint64_t size = random.Below(12);
   // Three nodes show most, and fastest; five some of the rest.

@@ -17,6 +17,10 @@ namespace harness {
 // on for all nodes, for none, or mixed, and now and then tight limits.
 Setup DrawSetup(Random& random);
 
+// With fewer options and disks. Stored fuzz inputs of the node and the golden
+// fingerprints depend on each of its draws.
+Setup DrawPlainSetup(Random& random);
+
 // The same with fields that somebody chose, as `name=value`. What was drawn
 // gives way to them where it does not go with them. kBadConfig if they do not
 // go together.

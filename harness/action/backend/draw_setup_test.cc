@@ -38,14 +38,14 @@ TEST(DrawSetup, DrawsUnusualTimesAndLinksSeldom) {
   }
 }
 
-TEST(DrawSetup, DrawsEveryDriveAndFilesSeldom) {
+TEST(DrawSetup, DrawsEveryDriveAndFilesInThreeRunsOfTen) {
   std::array<int, 5> runs{};
   for (uint64_t seed = 1; seed <= 1600; ++seed) {
     Random random(seed);
     ++runs.at(DrawSetup(random).drive);
   }
   for (const int of_drive : runs) EXPECT_GT(of_drive, 60);
-  EXPECT_LT(runs[static_cast<size_t>(Drive::kDisk)], 140);
+  EXPECT_NEAR(runs[static_cast<size_t>(Drive::kDisk)], 480, 60);
 }
 
 TEST(DrawSetup, WhatWasDrawnGivesWayToWhatWasChosen) {

@@ -102,6 +102,11 @@ std::vector<NamedAction> Rows() {
       Row(kFileError, "file_error", {kCall, kNthCall},
           "Call number `nth` of this kind from here fails, even after a "
           "restart."),
+      Row(kFileFault, "file_fault",
+          {file_site::kCall, file_site::kFile, file_site::kThread, kNthAtSite,
+           kEffect},
+          "The effect strikes that thread's call number `nth` from here on "
+          "such a file, even after a restart. Several such faults can wait."),
       InterruptedRow(Verb::kReady, "interrupted_ready",
                      "As `ready`, but another thread runs a round at that "
                      "[preemption point](node-simulation.md#preemption)."),

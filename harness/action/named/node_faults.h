@@ -6,6 +6,7 @@
 #include <optional>
 #include <string_view>
 
+#include "harness/action/named/file_sites.h"
 #include "harness/action/named/named_action.h"
 #include "harness/world/disk/sim_file_system.h"
 
@@ -41,6 +42,7 @@ enum class NodeFault : uint8_t {
   kTwoDamagedFiles = 25,
   kRottedSnapshot = 26,
   kFileError = 27,
+  kFileFault = 28,
 };
 // Faults come in groups of so many. Random walks and fuzz inputs select from
 // the first group, so a new fault does not change the meaning of a stored
@@ -59,6 +61,9 @@ constexpr uint64_t FailOption(NodeFault fault, uint64_t parameter) {
 
 // Returns nothing if `option` names no fault.
 std::optional<NodeFault> NodeFaultOf(uint64_t option);
+
+// The `effect` of a kFileFault. Traces store these numbers.
+enum class FileEffect : uint8_t { kError = 0, kDiskFills = 1, kPowerCut = 2 };
 
 // The `option` of a `call` action. Traces store these numbers.
 enum class NodeCall : uint8_t {
@@ -100,6 +105,9 @@ inline constexpr std::array<std::string_view, kFileCalls.size()>
     kFileCallNames = {"open",  "write",  "truncate", "preallocate",
                       "fsync", "rename", "remove",   "sync_directory"};
 
+inline constexpr std::array<std::string_view, 3> kEffects = {
+    "error", "disk_fills", "power_cut"};
+
 // In the order of WorkerId.
 inline constexpr std::array<std::string_view, 5> kWorkers = {
     "loop", "append", "apply", "snapshot", "read"};
@@ -114,6 +122,12 @@ inline constexpr Parameter kCall = {.name = "call",
                                     .count = kFileCalls.size(),
                                     .choices = kFileCallNames};
 inline constexpr Parameter kNthCall = {"nth", &Action::key, 1, 0, 1};
+inline constexpr Parameter kEffect = {.name = "effect",
+                                      .field = &Action::option,
+                                      .stride = kNodeFaults,
+                                      .count = kEffects.size(),
+                                      .choices = kEffects};
+inline constexpr Parameter kNthAtSite = {"nth", &Action::nth, 1, 0, 1};
 inline constexpr Parameter kBit = Whole("bit");
 inline constexpr Parameter kFile = Whole("file");
 inline constexpr Parameter kSegment = Whole("segment");

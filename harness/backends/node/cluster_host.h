@@ -60,6 +60,7 @@ class ClusterHost final : public WorkloadHost {
   }
   std::optional<invariants::Violation> Finish(World& world) override;
   void Fit(const World& world, Action& action) const override;
+  bool IsSwitchedOn(const Action& action) const override;
   raft::Entry Shown(const raft::Entry& entry) const override;
   invariants::Mechanisms mechanisms(const World& world) const override {
     return CommonMechanisms(world.setup(), world.capabilities) |
@@ -89,6 +90,7 @@ class ClusterHost final : public WorkloadHost {
   bool MayRepeat(uint64_t command) const override;
   const ReturnedResults* results() const override;
   ChunkCounts chunks() const override { return chunks_; }
+  FileSiteCounts file_sites() const override;
   // REQUIRES: no other copy of the world has continued.
   void AddStateTo(raft::Fingerprint& hash) const override;
   uint64_t OriginOf(const raft::Message& label) const override {

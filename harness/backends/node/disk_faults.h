@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "harness/backends/node/sim_executor.h"
+#include "harness/backends/node/site_faults.h"
 #include "harness/world/disk/sim_file_system.h"
 
 namespace harness::node_sim {
@@ -46,6 +47,9 @@ class DiskFaults {
   // Counts one operation, and removes the fault that strikes it.
   Strike Count(FileCall call, std::optional<WorkerId> worker);
 
+  SiteFaults& sites() { return sites_; }
+  const SiteFaults& sites() const { return sites_; }
+
   // Makes the reads of `byte` fail, or without it all reads of the file.
   void Break(const std::string& file, std::optional<uint64_t> byte) {
     unreadable_[file] = byte;
@@ -75,6 +79,7 @@ class DiskFaults {
 
   std::optional<DiskFault> fault_;
   std::optional<FileFault> aim_;
+  SiteFaults sites_;
   std::map<std::string, std::optional<uint64_t>> unreadable_;
   std::optional<FlippedBit> rot_;
 };

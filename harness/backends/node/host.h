@@ -64,6 +64,9 @@ class NodeHost {
   }
   std::vector<std::string> Pending() const;
   uint64_t TimeoutIfReading() const;
+  void AddFileSites(FileSiteCounts& sites) const {
+    disk_.faults().sites().AddTo(sites);
+  }
   CallCounts CountCalls() const {
     return life_ == nullptr ? CallCounts() : life_->calls.Count();
   }
@@ -132,6 +135,7 @@ class NodeHost {
   Process::OpenLog OwnLog();
   // host_faults.cc
   bool Inject(const Action& action);
+  bool AimAtSite(const Action& action);
   bool TestOlderCopy(uint64_t sevenths);
   bool Damage(NodeFault fault, uint64_t file);
   Process* PeerProcess(raft::NodeId first) const;

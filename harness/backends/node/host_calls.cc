@@ -54,11 +54,14 @@ void NodeHost::RunForCaller(const std::function<bool()>& done) {
     life_->process->Drain([this](WorkerId worker) { Run(worker); },
                           std::nullopt, done);
   };
+  disk_.faults().sites().SetPaused(true);  // For the same reason as in CanWait.
   run_all();
-  if (done()) return;
-  run_.world->Ticked(id_, 1);
-  Tick(1);
-  run_all();
+  if (!done()) {
+    run_.world->Ticked(id_, 1);
+    Tick(1);
+    run_all();
+  }
+  disk_.faults().sites().SetPaused(false);
   if (done()) return;
   run_.events.Violate(kCallsEndOnce, "blocked",
                       "a blocking call on node {} has not returned at its "

@@ -56,6 +56,8 @@ bool NodeHost::Inject(const Action& action) {
                        node_fault::kFileCallNames[node_fault::kCall(action)],
                        node_fault::kNthCall(action));
       return true;
+    case NodeFault::kFileFault:
+      return AimAtSite(action);
     case NodeFault::kSnapshotError:
       return set(machine_faults_.snapshot_fails, "snapshot will fail");
     case NodeFault::kApplyError:
@@ -112,6 +114,16 @@ bool NodeHost::Inject(const Action& action) {
   return false;
 }
 
+bool NodeHost::AimAtSite(const Action& action) {
+  if (NodeFaults().Find(action) == nullptr) return false;
+  const auto effect = static_cast<FileEffect>(node_fault::kEffect(action));
+  const uint64_t site = action.key % kFileSites;
+  disk_.faults().sites().Aim(site, node_fault::kNthAtSite(action), effect);
+  if (effect == FileEffect::kPowerCut)
+    power_cut_ = (life_->watcher.now() + site) % NodeDisk::kPowerCuts;
+  return true;
+}
+
 // After a power cut, the loss of the last second's records need not be
 // detected.
 bool NodeHost::Damage(NodeFault fault, uint64_t file) {
@@ -161,6 +173,7 @@ void NodeHost::Heal() {
   machine_faults_ = {};
   disk_.Heal();
   disk_.faults().ClearAim();
+  disk_.faults().sites().Clear();
   if (life_ == nullptr) return;
   life_->stalls = {};
   life_->paused = false;

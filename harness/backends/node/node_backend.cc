@@ -34,7 +34,7 @@ constexpr auto kCoreOnly = std::to_array<uint64_t Setup::*>(
 
 // The `key` of a client's action selects one of so many draws.
 constexpr uint64_t kVariants = 16;
-constexpr uint64_t kOnDiskOneIn = 8;  // Of the runs.
+constexpr uint64_t kOnDiskOneIn = 4;  // Of the runs.
 
 // The assignments to settings of a Setup, other than `drive`.
 std::vector<std::string> ChosenSettings(std::span<const std::string> pinned) {
@@ -50,19 +50,15 @@ std::vector<std::string> ChosenSettings(std::span<const std::string> pinned) {
   return chosen;
 }
 
-// Draws the cluster as for the other I/O modes, without what Node lacks.
-Cluster DrawIndependently(const Backend& backend, const SubjectSettings& base,
-                          std::span<const std::string> chosen, Random& random) {
-  Cluster cluster = DrawSmallCluster(backend, base, chosen, random);
-  // The caller reports an invalid assignment when it applies it.
-  Setup& setup = cluster.setup;
-  setup = DrawSetup(random, chosen).value_or(setup);
+// The node's cluster is drawn as for the other I/O modes, and then loses what
+// Node lacks.
+Setup ForTheNode(Setup setup) {
   setup.drive = static_cast<uint64_t>(Drive::kNode);
   setup.spares =
       std::min(setup.spares, 2 - std::min<uint64_t>(setup.learners, 2));
   for (const auto field : kCoreOnly) setup.*field = 0;
   setup.keys = kVariants;
-  return cluster;
+  return setup;
 }
 
 class NodeBackend final : public Backend {
@@ -127,8 +123,10 @@ class NodeBackend final : public Backend {
                                    Random& random) const override {
     if (base.calls_only) return CallsCluster(base, random.Next());
     const std::vector<std::string> chosen = ChosenSettings(pinned);
-    Cluster cluster = DrawIndependently(*this, base, chosen, random);
+    Cluster cluster = DrawSmallCluster(*this, base, chosen, random);
+    // The caller reports an invalid assignment when it applies it.
     Setup& setup = cluster.setup;
+    setup = ForTheNode(DrawSetup(random, chosen).value_or(setup));
     // A generator of its own leaves the run's other draws as they are.
     Random seeds = random;
     Setup standard = setup;
@@ -236,7 +234,7 @@ raft::Result<std::shared_ptr<Backend>> OpenNodeBackend(
       .values = {},
       .help =
           "`kv_server`: clients retry, with sessions. `eviction`: the store "
-          "keeps only 2 sessions. `on_disk`, in 1 run of 8: `kv_server` with "
+          "keeps only 2 sessions. `on_disk`, in 1 run of 4: `kv_server` with "
           "its [state on disk](state-on-disk.md)."};
   for (const Workload& workload : workloads) {
     if ((workload.make == nullptr && workload.open == nullptr) ||
@@ -260,7 +258,9 @@ raft::Result<std::shared_ptr<Backend>> OpenNodeBackend(
 }
 
 Cluster DrawUncombinedCluster(const Backend& backend, Random& random) {
-  return DrawIndependently(backend, {}, {}, random);
+  Cluster cluster = DrawSmallCluster(backend, {}, {}, random);
+  cluster.setup = ForTheNode(DrawPlainSetup(random));
+  return cluster;
 }
 
 }  // namespace harness::node_sim

@@ -137,7 +137,7 @@ class NodeDisk {
     return !volume_.empty() && path.starts_with(volume_);
   }
   std::string NewestSnapshotName();
-  bool Strikes(FileCall call, std::optional<WorkerId> worker);
+  bool Strikes(FileCall call, FileKind file, std::optional<WorkerId> worker);
   void DemandEffect(FileCall call, std::string_view file,
                     std::optional<WorkerId> worker, const raft::Error& error);
 

@@ -52,6 +52,10 @@ class Script {
   Script& Inject(NodeFault fault, uint64_t parameter = 0) {
     return Do(Verb::kFail, FailOption(fault, parameter));
   }
+  Script& Do(std::string_view text) {
+    trace_.actions.push_back(ParseAction(text, NodeFaults()).value());
+    return *this;
+  }
   // Runs the workers of node 1 for long enough to apply and save an entry.
   Script& Work() {
     for (int round = 0; round < 6; ++round) {
@@ -88,6 +92,33 @@ class Script {
 
 TEST(NodeBackend, AClientGetsTheResultOfItsCommand) {
   EXPECT_TRUE(Script(1).Elect().Write().Shows("Client 1 gets the response"));
+}
+
+TEST(NodeBackend, AFileFaultStrikesOnlyItsSite) {
+  const auto after = [](const std::string& fault) {
+    return Script(1).Elect().Do("file_fault node=1 " + fault).Write();
+  };
+  const std::string log = "file=segment thread=append ";
+  EXPECT_TRUE(after(log + "call=fsync").Shows("Node 1 stops and reports"));
+  EXPECT_TRUE(after(log + "call=write effect=power_cut")
+                  .Shows("The power fails between two file operations"));
+  EXPECT_TRUE(
+      after(log + "call=write effect=disk_fills").Shows("The disk fails"));
+  for (const std::string& elsewhere :
+       {log + "call=rename", log + "call=fsync nth=3",
+        std::string("file=identity thread=append call=fsync"),
+        std::string("file=segment thread=read call=fsync")}) {
+    EXPECT_TRUE(after(elsewhere).Shows("Client 1 gets the response"));
+  }
+}
+
+TEST(NodeBackend, AFileFaultWaitsAcrossARestart) {
+  EXPECT_TRUE(Script(1)
+                  .Elect()
+                  .Do("file_fault node=1 call=read file=segment thread=caller")
+                  .Do(Verb::kKill)
+                  .Do(Verb::kRestart)
+                  .Shows("Node 1 cannot start"));
 }
 
 TEST(NodeBackend, AFailedDiskOrStateMachineStopsTheNode) {

@@ -4,11 +4,19 @@
 #include <gtest/gtest.h>
 
 #include <cstdint>
+#include <memory>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
 
 #include "harness/action/apply.h"
 #include "harness/action/host.h"
+#include "harness/action/named/node_faults.h"
 #include "harness/backends/node/node_backend.h"
 #include "harness/backends/node/service_workload.h"
+#include "harness/run/guide/guide.h"
+#include "harness/run/run.h"
 
 namespace harness {
 namespace {
@@ -53,6 +61,87 @@ TEST(NodeStrategies, CommitACommandInMostRunsAndStartColdInSome) {
     EXPECT_GE(commits, kRuns / 2) << row.name;
   }
   EXPECT_GE(cold, kRuns / 2);
+}
+
+Runner RunnerOfTheNode() {
+  return Runner(
+      [] { return node_sim::OpenNodeBackend(node_sim::ServiceWorkloads()); });
+}
+
+// Returns the named faults and calls of some lively runs.
+std::set<std::string_view> DrawnNames(const std::vector<std::string>& pinned,
+                                      uint64_t runs) {
+  Runner runner = RunnerOfTheNode();
+  std::set<std::string_view> names;
+  for (uint64_t seed = 1;
+       seed <= runs && names.size() < NodeFaults().rows.size(); ++seed) {
+    const RunResult run = runner
+                              .Run({.seed = seed,
+                                    .steps = 1000,
+                                    .strategy = std::string(kLively),
+                                    .pinned = pinned,
+                                    .keeps_actions = true})
+                              .value();
+    EXPECT_FALSE(run.violation.has_value()) << seed;
+    for (const Action& action : run.actions) {
+      if (const NamedAction* row = NodeFaults().Find(action))
+        names.insert(row->name);
+    }
+  }
+  return names;
+}
+
+TEST(NodeStrategies, LivelyRunsHaveEveryFaultAndCallAtEachSize) {
+  for (const std::string size : {"nodes=1", "nodes=2", "nodes=5"}) {
+    const std::set<std::string_view> names = DrawnNames({size}, 300);
+    for (const NamedAction& row : NodeFaults().rows) {
+      EXPECT_TRUE(names.contains(row.name)) << size << " " << row.name;
+    }
+  }
+}
+
+TEST(NodeStrategies, LivelyRunsLeaveOutWhatIsSwitchedOff) {
+  const auto names = DrawnNames({"damage=0", "other_calls=0"}, 60);
+  EXPECT_TRUE(names.contains("file_fault"));
+  for (const auto* name : {"flip_file_bit", "damage_two_files", "capture"}) {
+    EXPECT_FALSE(names.contains(name)) << name;
+  }
+}
+
+TEST(NodeStrategies, AGuidedSearchStrikesRareFileSitesAndItsRunsRepeat) {
+  Runner runner = RunnerOfTheNode();
+  Guide guide;
+  FileSiteCounts sites;
+  for (uint64_t seed = 1; seed <= 250; ++seed) {
+    RunSpec spec = {.seed = seed,
+                    .steps = 1000,
+                    .keeps_actions = true,
+                    .guided = true,
+                    .parent = guide.Select(seed)};
+    const RunResult run = runner.Run(spec).value();
+    guide.Add(run);
+    for (const auto& [site, counts] : run.file_sites) {
+      sites[site].calls += counts.calls;
+      sites[site].struck += counts.struck;
+    }
+    if (spec.parent == nullptr || seed % 10 != 0) continue;
+    spec.parent =
+        std::make_shared<RunRecipe>(ParseRecipe(ToText(*spec.parent)).value());
+    EXPECT_EQ(RunnerOfTheNode().Run(spec).value().actions, run.actions) << seed;
+  }
+  SiteCounts all;
+  SiteCounts rare;
+  for (const auto& [site, counts] : sites) {
+    all.calls += counts.calls;
+    all.struck += counts.struck;
+  }
+  for (const auto& [site, counts] : sites) {
+    if (counts.calls * 500 > all.calls) continue;
+    rare.calls += counts.calls;
+    rare.struck += counts.struck;
+  }
+  // Counting operations would give them their share of the calls.
+  EXPECT_GT(rare.struck * all.calls, 3 * rare.calls * all.struck);
 }
 
 }  // namespace

@@ -15,6 +15,8 @@ constexpr uint64_t kContenders = 4;
 constexpr uint64_t kScoreKeptPercent = 80;
 // The first recipes are no better than fresh draws.
 constexpr uint64_t kWarmUpRuns = 32;
+constexpr uint64_t kRunsPerFault = 50;
+constexpr uint64_t kAimsMax = 16;  // In one run.
 
 }  // namespace
 
@@ -42,10 +44,34 @@ std::shared_ptr<const RunRecipe> Guide::Select(uint64_t seed) {
   ++rarest->uses;
   std::vector<Entry>& entries = rarest->entries;
   entries.back().score = entries.back().score * kScoreKeptPercent / 100;
-  return entries[random.Below(entries.size())].recipe;
+  const auto& recipe = entries[random.Below(entries.size())].recipe;
+  if (struck_.empty()) return recipe;
+  const auto aimed = std::make_shared<RunRecipe>(*recipe);
+  aimed->aims = LeastTriedSites(random);
+  return aimed;
+}
+
+// Each site gets a fault in 1 of kRunsPerFault runs, if it occurs that often.
+std::vector<uint64_t> Guide::LeastTriedSites(Random& random) const {
+  std::vector<uint64_t> behind;
+  for (const auto& [site, faults] : struck_) {
+    if (faults * kRunsPerFault < runs_) behind.push_back(site);
+  }
+  // Few aims let a run reach the sites that follow a rare one.
+  const uint64_t count =
+      std::min<uint64_t>(behind.size(), random.Below(kAimsMax + 1));
+  for (size_t i = 0; i < count; ++i) {
+    std::swap(behind[i], behind[i + random.Below(behind.size() - i)]);
+  }
+  behind.resize(count);
+  return behind;
 }
 
 void Guide::Add(const RunResult& result) {
+  ++runs_;
+  for (const auto& [site, counts] : result.file_sites) {
+    struck_[site] += counts.struck;
+  }
   if (result.violation || result.cut_short) return;
   std::shared_ptr<const RunRecipe> recipe;
   const auto add = [&](Goal& goal, uint64_t count) {

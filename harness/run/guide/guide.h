@@ -1,5 +1,6 @@
 // Guide: keeps the recipes of the runs that reach each coverage goal most
-// often, and selects those of rare goals for variation.
+// often, and selects those of rare goals for variation. It also selects the
+// file sites at which a variation aims faults.
 #pragma once
 
 #include <array>
@@ -54,8 +55,13 @@ class Guide {
   const NamedGoals& user_goals() const { return user_goals_; }
 
  private:
+  std::vector<uint64_t> LeastTriedSites(Random& random) const;
+
   Goals goals_;
   NamedGoals user_goals_;  // Each has an entry.
+  // For each file site that a run of this search has met, its faults so far.
+  std::map<uint64_t, uint64_t> struck_;
+  uint64_t runs_ = 0;
 };
 
 // Reads the JSON file of `--guide`. A missing file is an empty guide. Errors

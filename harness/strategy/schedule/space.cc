@@ -51,12 +51,10 @@ raft::Result<ClusterSettings> ScheduleSpace::DrawCluster(Random& random) const {
 }
 
 Segment ScheduleSpace::DrawSegment(Random& random) const {
-  Segment segment = {.strategy = &DrawSubjectStrategy(random)};
+  Segment segment = {
+      .strategy = &DrawRunStrategy(backend_->can(Capability::kValues), random)};
   segment.weights = random.Below(UINT32_MAX);
   segment.seed = random.Below(UINT32_MAX);
-  if (backend_->can(Capability::kValues) && random.Below(2) == 0) {
-    segment.strategy = &DrawStrategy(random);
-  }
   return segment;
 }
 
