@@ -135,11 +135,13 @@ class Campaign:
         seconds = spent if engine.starts_slowly else GROWTH * spent / self.plan.jobs
         return min(seconds, LONGEST)
 
-    def part_of(self, limit, left):
+    def part_of(self, engine, limit, left):
         """A slice's part of a limit on runs or actions. No engine may use up
         the limit before the others have had a turn."""
         count = len(self.engines)
         parts = min(max(2 * count, PARTS_MIN), PARTS_MAX) if count > 1 else 1
+        if engine.starts_slowly:  # Its whole share at once.
+            parts = round(1 / self.shares.shares()[engine.name])
         return max(min(left // self.plan.jobs, limit // parts), 1)
 
     def claim(self, engine, slot):
@@ -151,7 +153,7 @@ class Campaign:
         self.next_seed[slot] = first, end
         count = engine.runs_max - self.runs_of(engine) if engine.runs_max else seeds.CLAIM
         if self.plan.runs:
-            count = min(self.part_of(self.plan.runs, self.runs_left()), count)
+            count = min(self.part_of(engine, self.plan.runs, self.runs_left()), count)
         self.note("claim", seeds=[first, first + count])
         return [first, first + count]
 
@@ -197,7 +199,7 @@ class Campaign:
                        if not self.shares.spent[name]} or lengths
         engine = self.engines[self.shares.next(lengths)]
         actions = self.plan.actions and self.part_of(
-            self.plan.actions, self.plan.actions - self.done["actions"])
+            engine, self.plan.actions, self.plan.actions - self.done["actions"])
         budget = Budget(lengths[engine.name], self.claim(engine, slot), actions,
                         until_violation=not self.fallen)
         self.slices[slot] = Slice(engine, budget, self.work / f"slot-{slot}")

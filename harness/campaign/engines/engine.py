@@ -137,7 +137,7 @@ class Engine:
     weight = 0.0        # In place of the one in shares.py. 0: that one.
     runs_max = 0        # In one campaign. 0: no limit.
     backend = ""        # What its runs test, if they count coverage goals.
-    shortest_seconds = 1  # Of a slice that is worth starting.
+    shortest_seconds = 1.0  # Of a slice that is worth starting.
     at_a_time = None    # Slices of it, at most; None: any number.
     can_isolate = False  # It has `program`, and `options` that take --isolate.
     starts_slowly = False  # It needs few and long slices.

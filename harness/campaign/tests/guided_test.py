@@ -133,8 +133,9 @@ class CampaignTest(Case):
         return {" ".join(one["options"]): max(goal["uses"] for goal in one["goals"].values())
                 for one in Store(self.folder / store).read_all(guides.FOLDER).values()}
 
-    def test_a_default_campaign_learns_for_core_and_node_and_survives_a_kill(self):
-        with subprocess.Popen(self.command("a"), stderr=subprocess.DEVNULL) as running:
+    def test_a_campaign_learns_for_core_and_node_and_survives_a_kill(self):
+        with subprocess.Popen(self.command("a", "--engines", "guided,node"),
+                              stderr=subprocess.DEVNULL) as running:
             while len(list(self.folder.glob("a/guides/*.json"))) < 2:
                 self.assertIsNone(running.poll())
                 time.sleep(0.05)
