@@ -71,7 +71,8 @@ constexpr auto kRareGoals = std::to_array<RareGoal>({
     {Milestone::kMessageBytesAtLimit, 30 * kMillion},
 });
 
-// Only the strategy `episodes` aims at these, so no other must reach them.
+// Only the strategy `episodes` aims at these, also within `lively`, so no other
+// must reach them.
 constexpr std::array kCatchUpGoals = {
     Milestone::kChunksDamaged,
     Milestone::kChunksResumed,
@@ -92,7 +93,8 @@ constexpr std::array kCatchUpGoals = {
 }  // namespace
 
 uint64_t NodeActionsFor(Milestone goal, std::string_view strategy) {
-  if (strategy != "episodes" && std::ranges::count(kCatchUpGoals, goal) > 0) {
+  if (strategy != "episodes" && strategy != kLively &&
+      std::ranges::count(kCatchUpGoals, goal) > 0) {
     return 0;
   }
   const auto* const row = std::ranges::find(kRareGoals, goal, &RareGoal::goal);
