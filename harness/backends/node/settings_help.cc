@@ -71,7 +71,7 @@ constexpr auto kHelp = std::to_array<Help>({
     {"admit",
      "1: `NodeOptions::admit` refuses commands while disk space is low."},
     {"old_changes",
-     "1, in 1 run of 16: the nodes run [as beside "
+     "1, in 1 run of 8: the nodes run [as beside "
      "etcd](compatibility.md#members-of-etcd), and match calls by their bytes "
      "(`NodeOptions`). That turns `identity` and `digests` off."},
     {"equal_bytes",
@@ -86,17 +86,17 @@ constexpr auto kHelp = std::to_array<Help>({
      "1: members compare state digests. 2: they use two schemes, as in a "
      "rolling upgrade."},
     {"damage",
-     "1, in 1 run of 4: up to half of the crashes and kills also damage "
+     "1, in 1 run of 3: up to half of the crashes and kills also damage "
      "files."},
     {"preemption",
      "1, in half of the runs: the search "
      "[interrupts](node-simulation.md#preemption) a thread's round by another "
      "thread."},
     {"other_calls",
-     "1, in 1 run of 4: half of the reads become local reads, captures, status "
+     "1, in 3 runs of 4: half of the reads become local reads, captures, status "
      "queries and blocking calls."},
     {"manual_ticks",
-     "1, in 1 run of 16: the node has no timer, and the application calls "
+     "1, in 1 run of 6: the node has no timer, and the application calls "
      "`Node::Tick`."},
     {"waived_checks",
      "The [checks](library.md#membership-changes) that each `Node::Change` "
