@@ -21,6 +21,10 @@ constexpr auto kNodeInvariants = std::to_array<Invariant>({
      "injected or seen. A node refuses a message for a limit, or drops entries "
      "that it is to keep, only if that limit is reached.",
      nullptr, 0, Topic::kClients, Level::kBlackBox},
+    {"costs_have_a_cause",
+     "A change of term, a wait, a lost message or connection, and a snapshot "
+     "for a member each have a cause that the simulator has injected or seen.",
+     nullptr, 0, Topic::kClients, Level::kBlackBox},
     {"failures_stop_the_node",
      "A node whose disk or state machine has failed calls on_failure once and "
      "does nothing more. Stop reports a failed write. No error that "

@@ -130,7 +130,8 @@ void PrintServers() {
   fmt::print(
       "\n## Whole servers\n\n"
       "The [server simulation](server-simulation.md) checks `linearizability`, "
-      "`no_panic`, `progress`, `resources_are_bounded` and these:\n\n"
+      "`no_panic`, `progress`, `resources_are_bounded`, "
+      "`refusals_have_a_cause`, `costs_have_a_cause` and these:\n\n"
       "| Invariant | Property |\n|---|---|\n");
   for (const Invariant& row : ServerInvariants()) {
     fmt::print("| `{}` | {} |\n", row.name, row.claim);

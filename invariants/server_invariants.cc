@@ -15,8 +15,8 @@ constexpr auto kServerInvariants = std::to_array<Invariant>({
      "reports the true outcome of each snapshot.",
      nullptr, 0, Topic::kClients, Level::kBlackBox},
     {"connections_are_managed",
-     "A silent connection is closed within its time limit, and a healthy "
-     "stream stays open. No connection outlives Stop.",
+     "A silent connection is closed within its time limit, and none is used "
+     "again after an unanswered request. No connection outlives Stop.",
      nullptr, 0, Topic::kClients, Level::kBlackBox},
     {"responses_are_valid",
      "A running server responds to every request in time, with a documented "
@@ -29,8 +29,7 @@ constexpr auto kServerInvariants = std::to_array<Invariant>({
      nullptr, 0, Topic::kMembership, Level::kBlackBox},
     {"progress_under_load",
      "Under steady load within the premise, catching up, membership changes, "
-     "transfers and failover stay within their bounds, and disturb nobody "
-     "else.",
+     "transfers and failover stay within their bounds.",
      nullptr, 0, Topic::kClients, Level::kBlackBox},
     {"stalled_leaders_yield",
      "A leader that cannot replicate to a healthy quorum reports it and steps "

@@ -76,8 +76,9 @@ ROOMS = {
     # APIs and harness/subject may name one: see BACKEND_USERS. Servers contain
     # nodes, and use their disks.
     "harness/backends/subject": _ACTION,
-    "harness/backends/node": _ACTION + ["raft/cluster/state_machine", "raft/cluster/node", "raft/example/kv_server"],
-    "harness/backends/server": _ACTION + _HTTP + ["harness/backends/node", "raft/cluster/http/peer", "raft/cluster/state_machine", "raft/cluster/node", "raft/example/kv_server"],
+    "harness/backends/causes": _DRIVEN + ["invariants", "raft/transport", "raft/cluster/node"],
+    "harness/backends/node": _ACTION + ["harness/backends/causes", "raft/cluster/state_machine", "raft/cluster/node", "raft/example/kv_server"],
+    "harness/backends/server": _ACTION + _HTTP + ["harness/backends/causes", "harness/backends/node", "raft/cluster/http/peer", "raft/cluster/state_machine", "raft/cluster/node", "raft/example/kv_server"],
     "harness/trace": _ACTION + ["harness/flags"],
     "harness/flags/launcher": [],
     "harness/subject/kits/c": [],

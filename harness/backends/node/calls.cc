@@ -216,6 +216,7 @@ void Calls::NoteCircumstances(Call& call) {
   facts_.Observe();
   run_.facts.Note(node_, Fact::kTransferRequested,
                   call.kind == Kind::kTransfer);
+  if (call.kind == Kind::kTransfer) run_.facts.RequestTransfer(node_);
   call.began_at = run_.facts.Advance();
   facts_.Observe();
   call.ticks_before = facts_.ticks();
@@ -357,15 +358,16 @@ void Calls::CheckCause(const Call& call, const raft::Answer& answer) {
                              .entry_bytes = EntryBytesMax(call),
                              .may_have_stopped = may_have_stopped_()};
   if (IsUndisturbedTimeout(failed)) ++undisturbed_timeouts_;
-  const std::optional<MissingCause> missing = FindMissingCause(failed);
-  if (!missing) return;
+  const causes::Cost cost = causes::CostOf(answer.reason);
+  const bool is_unknown = answer.outcome == raft::Outcome::kUnknown;
+  const bool must_know = is_unknown && !MayBeUnknown(cost, call.kind);
+  if (!must_know && HasCause(cost, EvidenceOf(failed))) return;
+  const causes::Rule rule = RuleOf(cost);
   run_.events.Violate(
-      kRefusalsHaveACause, missing->reason,
+      kRefusalsHaveACause, rule.key,
       "node {} ends {} with {}{} ({}), which is justified only if {}", node_,
-      Describe(call),
-      answer.outcome == raft::Outcome::kUnknown ? "an unknown outcome and "
-                                                : "",
-      missing->reason, answer.detail, missing->fact);
+      Describe(call), is_unknown ? "an unknown outcome and " : "", rule.key,
+      answer.detail, must_know ? "its outcome is known" : rule.causes);
 }
 
 void Calls::Refused(const Call& call, const raft::Answer& answer) {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "harness/action/host.h"
+#include "harness/backends/causes/table.h"
 #include "invariants/keys/message_key.h"
 #include "invariants/milestones.h"
 #include "invariants/view.h"
@@ -18,7 +19,7 @@ namespace harness::node_sim {
 
 // See invariants/node_invariants.cc.
 inline constexpr std::string_view kCallsEndOnce = "calls_end_once";
-inline constexpr std::string_view kRefusalsHaveACause = "refusals_have_a_cause";
+using causes::kRefusalsHaveACause;
 inline constexpr std::string_view kAnswersAreTrue = "answers_are_true";
 inline constexpr std::string_view kFailuresStopTheNode =
     "failures_stop_the_node";

@@ -91,9 +91,7 @@ bool NodeHost::Inject(const Action& action) {
     case NodeFault::kUnreadableSnapshot:
       return disk_.BreakSnapshot(/*one_byte=*/node_fault::kPart(action) == 1);
     case NodeFault::kRottedSnapshot:
-      if (!disk_.RotSnapshot(node_fault::kBit(action))) return false;
-      run_.damaged_snapshots.insert(disk_.NewestSnapshot());
-      return true;
+      return disk_.RotSnapshot(node_fault::kBit(action));
     case NodeFault::kUnreadableSegment:
       return disk_.BreakSegment(node_fault::kSegment(action));
     case NodeFault::kDamagedChunk:

@@ -104,6 +104,7 @@ void NodeHost::Start(uint64_t fault) {
   run_.member(id_).SetElectionTimeout(timeout);
   options.watcher = &life_->probe;
   options.config.logger = run_.logger;
+  life_->facts.process().Configure(options);
   Process& process = *life_->process;
   const raft::Result<bool> emptied = damage_.Repair(process.executor(), seed);
   if (emptied.value_or(false) && run_.workload.open != nullptr)

@@ -118,6 +118,7 @@ raft::Result<void> Process::Start(raft::Receiver& receiver) {
 
 void Process::Send(raft::Message&& message) {
   if (receiver_ == nullptr) return;
+  if (on_send != nullptr) on_send(message);
   const raft::PeerIdentity sender = IdentityFor(message.to);
   sent_.push_back({.message = std::move(message),
                    .sender = sender,

@@ -80,6 +80,8 @@ class Process final : private raft::PeerTransport {
 
   SimExecutor& executor() { return executor_; }
   const SimExecutor& executor() const { return executor_; }
+  // Sees each message that the node sends. May be null.
+  std::function<void(const raft::Message&)> on_send;
   std::vector<Packet>& sent() { return sent_; }
   // The arguments of the calls of `on_failure`.
   const std::vector<raft::Error>& failures() const { return failures_; }

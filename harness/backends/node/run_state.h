@@ -6,13 +6,12 @@
 #include <cstdint>
 #include <deque>
 #include <map>
-#include <set>
 #include <utility>
 
 #include "harness/action/backend/backend.h"
 #include "harness/action/host_parts.h"
+#include "harness/backends/causes/facts.h"
 #include "harness/backends/node/checks/call_entries.h"
-#include "harness/backends/node/checks/facts.h"
 #include "harness/backends/node/checks/log_checks.h"
 #include "harness/backends/node/checks/oracle.h"
 #include "harness/backends/node/events.h"
@@ -27,6 +26,9 @@
 #include "raft/types.h"
 
 namespace harness::node_sim {
+
+using causes::Fact;
+using causes::Facts;
 
 struct RunState {
   // `used` outlives it.
@@ -79,8 +81,6 @@ struct RunState {
   // The largest snapshot that each node has written or restored. It outlives a
   // process, because a state on disk restarts without a Restore.
   std::map<raft::NodeId, uint64_t> snapshot_bytes;
-  // The index of each snapshot in whose file the simulator has flipped a bit.
-  std::set<raft::Index> damaged_snapshots;
   ChunkCounts chunks;
 };
 

@@ -4,22 +4,14 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "harness/backends/node/checks/facts.h"
+#include "harness/backends/causes/table.h"
 #include "harness/backends/node/operations.h"
 #include "raft/types.h"
 
 namespace harness::node_sim {
 
 struct SentCall {
-  enum class Kind : uint8_t {
-    kCommand,
-    kRead,
-    kChange,
-    kTransfer,
-    kSnapshot,
-    kLocalRead,
-    kCapture
-  };
+  using Kind = causes::CallKind;
 
   Kind kind = Kind::kCommand;
   uint64_t id = 0;                 // The harness's number for it.
@@ -36,7 +28,7 @@ struct SentCall {
   uint64_t deadline_ticks = 0;
   uint64_t ticks_seen = 0;  // By the loop, after it took the call.
   // For the table of causes. All are as at the call.
-  Facts::Time began_at = 0;
+  causes::Facts::Time began_at = 0;
   uint64_t ticks_before = 0;  // Of the core.
   uint64_t drops_before = 0;  // By full links.
   raft::NodeId leader = raft::kNone;

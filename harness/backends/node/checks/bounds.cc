@@ -1,7 +1,6 @@
 #include "harness/backends/node/checks/bounds.h"
 
 #include <algorithm>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -17,24 +16,12 @@
 namespace harness::node_sim {
 namespace {
 
-// Returns the snapshot whose chunks a node collects in the file `name`.
-std::optional<raft::EntryId> ParseReceivedFileName(std::string_view name) {
+// True if a node collects the chunks of a snapshot in the file `name`.
+bool IsReceivedFileName(std::string_view name) {
   constexpr raft::EntryId kAny = {.term = 1, .index = 1};
   const auto end = raft::durable::ParseSnapshotFileName(
       name.substr(0, raft::durable::SnapshotFileName(kAny).size()));
-  if (!end || name != raft::durable::ReceivedFileName(*end)) return {};
-  return end;
-}
-
-// A snapshot is sent in chunks if it is larger than one, or if its sender
-// cannot load it because its file is damaged.
-bool MayBeChunked(const RunState& run, std::optional<raft::EntryId> end) {
-  const auto is_large = [](const auto& of_node) {
-    return of_node.second > kWholeSnapshots;
-  };
-  return end && (run.settings.snapshot_chunk_bytes != kWholeSnapshots ||
-                 std::ranges::any_of(run.snapshot_bytes, is_large) ||
-                 run.damaged_snapshots.contains(end->index));
+  return end && name == raft::durable::ReceivedFileName(*end);
 }
 
 }  // namespace
@@ -63,12 +50,18 @@ void Bounds::CheckQueries(uint64_t queries) {
                       queries, run_.settings.calls_max);
 }
 
+// A transfer may end without a change on the disk.
 void Bounds::CheckIdle() {
-  if (std::exchange(name_changes_, disk_.name_changes()) !=
-      disk_.name_changes()) {
-    CheckOpenFiles();
-    CheckFiles();
-  }
+  const std::pair files(disk_.name_changes(), disk_.open_files().size());
+  if (std::exchange(files_, files) == files && !has_transfer_files_) return;
+  has_transfer_files_ = false;
+  CheckOpenFiles();
+  CheckFiles();
+}
+
+bool Bounds::IsInTransfer(causes::Cost file) {
+  has_transfer_files_ = true;
+  return HasCause(file, facts_.process().Now());
 }
 
 // A transfer in chunks keeps its file open: one for each peer, and one that is
@@ -80,9 +73,10 @@ void Bounds::CheckOpenFiles() {
   uint64_t synced = run_.settings.detects_lost_tail;
   for (const auto& [handle, name] : disk_.open_files()) {
     if ((raft::wal::ParseSegmentName(name) && segments-- > 0) ||
-        (MayBeChunked(run_, raft::durable::ParseSnapshotFileName(name)) &&
-         sent-- > 0) ||
-        (MayBeChunked(run_, ParseReceivedFileName(name)) && received-- > 0) ||
+        (raft::durable::ParseSnapshotFileName(name) &&
+         IsInTransfer(causes::Cost::kOpenSnapshotFile) && sent-- > 0) ||
+        (IsReceivedFileName(name) &&
+         IsInTransfer(causes::Cost::kPartialSnapshotFile) && received-- > 0) ||
         (name == raft::wal::kSyncedFile && synced-- > 0)) {
       continue;
     }
@@ -106,7 +100,8 @@ void Bounds::CheckFiles() {
       } else if (const auto segment = raft::wal::ParseSegmentName(name)) {
         segments.push_back(segment->index);
       } else if (name.ends_with(".tmp") &&
-                 (!MayBeChunked(run_, ParseReceivedFileName(name)) ||
+                 (!IsReceivedFileName(name) ||
+                  !IsInTransfer(causes::Cost::kPartialSnapshotFile) ||
                   ++received > 1)) {
         events.Violate(kResourcesAreBounded, "temporary_file",
                        "node {} is idle and has left the file {}/{}", node_,

@@ -1,8 +1,12 @@
 // Bounds: checks the resources of a node's process against docs/size-limits.md.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <utility>
 
+#include "harness/backends/causes/table.h"
+#include "harness/backends/node/checks/fact_observer.h"
 #include "harness/backends/node/checks/snapshot_limits.h"
 #include "harness/backends/node/node_disk.h"
 #include "harness/backends/node/process.h"
@@ -15,12 +19,13 @@ class Bounds {
  public:
   // The references outlive it.
   Bounds(RunState& run, raft::NodeId node, NodeDisk& disk, Process& process,
-         const SnapshotLimits& limits)
+         const SnapshotLimits& limits, FactObserver& facts)
       : run_(run),
         node_(node),
         disk_(disk),
         process_(process),
-        limits_(limits) {}
+        limits_(limits),
+        facts_(facts) {}
 
   // After every action.
   void CheckQueues();
@@ -30,6 +35,7 @@ class Bounds {
   void CheckIdle();
 
  private:
+  bool IsInTransfer(causes::Cost file);
   void CheckOpenFiles();
   void CheckFiles();
 
@@ -38,7 +44,10 @@ class Bounds {
   NodeDisk& disk_;
   Process& process_;
   const SnapshotLimits& limits_;
-  uint64_t name_changes_ = 0;  // Of the disk at the last CheckFiles.
+  FactObserver& facts_;
+  // The changes of names and the open files, at the last CheckFiles.
+  std::pair<uint64_t, size_t> files_;
+  bool has_transfer_files_ = false;
 };
 
 }  // namespace harness::node_sim

@@ -223,7 +223,7 @@ void CoreProbe::BeginFinishing() {
 void CoreProbe::HandedOut(const raft::Batch& batch) {
   run_.log_checks.HandedOut(batch);
   run_.call_entries.HandedOut(batch);
-  run_.facts.Note(id_, Fact::kMembershipChanged, batch.change.has_value());
+  facts_.process().HandedOut(batch);
   if (!is_open_) return;
   NodeMember& member = run_.member(id_);
   auto& out = member.handed_out().batches.emplace_back();
@@ -260,6 +260,7 @@ void CoreProbe::Heard(const raft::Message& message) {
   replication_.OnReceived(message);
   facts_.changes().Stepping(message, core());
   if (!Reopen()) return;
+  facts_.process().Heard(message);
   BeginDelivery(*run_.world, message);
   if (message.type == raft::MessageType::kProp) {
     output_.NoteProposed(message.entries);
@@ -279,6 +280,7 @@ void CoreProbe::Said(const raft::Message& message) {
     output_.sent.back().index = 0;
   read_checks_.Said(message);
   goals_.Said(message);
+  facts_.process().Said(message);
   replication_.OnSent(message);
   run_.call_entries.Said(id_, message);
 }
@@ -287,8 +289,7 @@ void CoreProbe::Wrote(const raft::SnapshotPtr& snapshot,
                       std::span<const raft::Entry> entries,
                       const raft::HardState* hard_state) {
   goals_.Wrote(snapshot, entries);
-  run_.facts.Note(id_, Fact::kInstalledSnapshot, snapshot != nullptr);
-  run_.facts.Note(id_, Fact::kMembershipChanged, snapshot != nullptr);
+  facts_.process().Wrote(snapshot);
   if (!is_open_) return;
   if (snapshot != nullptr &&
       std::ranges::any_of(driver_->appending(), [](const raft::Message& write) {
@@ -353,6 +354,7 @@ void CoreProbe::Rested(const raft::Glance& glance,
                        const raft::ConfState& members) {
   Close();
   facts_.Observe();
+  if (!glance.stopped && run_.member(id_).up()) facts_.Rested();
   NoteVoters(run_.member(id_), id_, glance.applied, members);
   if (ticked_) CheckStallIsReported(glance);
   for (const raft::NodeId peer : glance.divergence.peers) {

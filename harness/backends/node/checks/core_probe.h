@@ -54,7 +54,7 @@ class CoreProbe final : public raft::Watcher, private StepObserver {
   void Began(const raft::Storage& log) override { log_ = &log; }
   void Attached(const raft::Driver& driver) override {
     driver_ = &driver;
-    facts_.Attach(driver);
+    facts_.process().Attach(driver);
   }
   void Stepping(raft::DriverInput input, const raft::Message* message) override;
   void Heard(const raft::Message& message) override;

@@ -1,18 +1,16 @@
-// FactObserver: notes the Facts of one process of a node.
+// FactObserver: notes the Facts of one process of a node that a ProcessObserver
+// cannot see: those of its disk, its threads and its membership changes.
 #pragma once
 
 #include <chrono>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <utility>
 
+#include "harness/backends/causes/process_observer.h"
 #include "harness/backends/node/checks/change_checks.h"
-#include "harness/backends/node/checks/facts.h"
 #include "harness/backends/node/node_disk.h"
 #include "harness/backends/node/run_state.h"
 #include "harness/backends/node/sim_executor.h"
-#include "raft/cluster/node/answer.h"
 #include "raft/driver.h"
 #include "raft/types.h"
 
@@ -20,23 +18,16 @@ namespace harness::node_sim {
 
 class FactObserver {
  public:
-  // When a refusal last arrived, by its sender and its reason.
-  using Refusals = std::map<std::pair<raft::NodeId, raft::Reason>, Facts::Time>;
-
   // The references outlive it.
   FactObserver(RunState& run, raft::NodeId node, const NodeDisk& disk,
-               SimExecutor& executor)
-      : run_(run), node_(node), disk_(disk), executor_(executor) {}
+               SimExecutor& executor);
 
-  // `driver` is the node's, and outlives all further calls.
-  void Attach(const raft::Driver& driver) { driver_ = &driver; }
   // Notes the node's state. It precedes each input of the core, and follows
   // each round of the loop.
   void Observe();
-  void CountTick() {
-    ++ticks_;
-    changes_.CountTick();
-  }
+  void CountTick();
+  // The loop has ended a round.
+  void Rested();
   // A caller or a peer has handed `change` to the node.
   void ChangeArrived(const raft::ConfChangeV2& change);
   // The node has taken `message` from its transport.
@@ -45,8 +36,8 @@ class FactObserver {
   void NoteIdle();
 
   // The ticks that the core has had.
-  uint64_t ticks() const { return ticks_; }
-  const Refusals& refusals() const { return refusals_; }
+  uint64_t ticks() const { return process_.ticks(); }
+  causes::ProcessObserver& process() { return process_; }
   ChangeChecks& changes() { return changes_; }
   // By the core's membership. It also works while the process goes down.
   bool KnowsAsVoter(raft::NodeId id) const;
@@ -54,6 +45,7 @@ class FactObserver {
   bool ExcusesSnapshot(Facts::Time time) const;
 
  private:
+  const raft::Raft& core() const { return process_.driver()->node().core(); }
   void ObserveDisk();
   bool MayHoldAChange() const;
 
@@ -61,17 +53,17 @@ class FactObserver {
   const raft::NodeId node_;
   const NodeDisk& disk_;
   SimExecutor& executor_;
-  const raft::Driver* driver_ = nullptr;
-  uint64_t ticks_ = 0;
-  Refusals refusals_;
+  causes::ProcessObserver process_;
   ChangeChecks changes_{run_, node_};
   bool has_new_change_ = false;  // The loop may not have taken it yet.
-  std::optional<uint64_t> change_taken_at_;  // At the latest, in ticks.
+  // A loop counts the ticks that it has missed as one, and so does this.
+  uint64_t loop_ticks_ = 0;
+  uint64_t idle_at_tick_ = 0;
+  std::optional<uint64_t> change_taken_at_;  // At the latest, in loop ticks.
   // A peer's request may be handled after a later call, which a batch carries
   // ahead.
   bool has_transfer_request_ = false;
   // These are as at the last Observe.
-  std::pair<raft::NodeId, raft::Term> leader_;
   uint64_t failed_operations_ = 0;
   std::chrono::nanoseconds observed_at_{0};
   // When the disk was last seen with a limit, until the node must know better.

@@ -1,11 +1,10 @@
-// The table of causes: for each way in which a call of a node can end without
-// success, the facts that justify it.
+// Describes a call of a node that has ended without success, for the table of
+// causes.
 #pragma once
 
 #include <cstddef>
-#include <optional>
-#include <string_view>
 
+#include "harness/backends/causes/table.h"
 #include "harness/backends/node/checks/fact_observer.h"
 #include "harness/backends/node/run_state.h"
 #include "harness/backends/node/sent_call.h"
@@ -14,7 +13,6 @@
 
 namespace harness::node_sim {
 
-// A call that has just ended without success.
 struct FailedCall {
   const RunState& run;
   raft::NodeId node = raft::kNone;
@@ -26,13 +24,7 @@ struct FailedCall {
   bool may_have_stopped = false;
 };
 
-struct MissingCause {
-  std::string_view reason;  // As in `kNoLeader`.
-  std::string_view fact;    // A clause with what would have justified it.
-};
-
-// Returns nothing if the call's reason and outcome are justified.
-std::optional<MissingCause> FindMissingCause(const FailedCall& failed);
+causes::Evidence EvidenceOf(const FailedCall& failed);
 
 // True if the call has met its deadline although no leader has changed and no
 // link was full. The liveness phase forbids that once the cluster has
