@@ -7,8 +7,8 @@ from harness.campaign.engines import targets
 from harness.campaign.engines.engine import Engine
 
 STRATEGIES, CLUSTER_FUZZERS, OTHER_FUZZERS = "strategies", "cluster fuzzers", "other fuzzers"
-# The selected engines of a group divide its weight. `mixed` spends about 40% of
-# its time on the node, so the node gets more in all than the core.
+# The selected engines of a group divide its weight. `mixed` spends about 30% of
+# its time on the node, so the core and the node get about the same.
 WEIGHTS = {
     "mixed": 55,
     "node": 20,

@@ -55,6 +55,10 @@ class UnitProperties(Engine):
         self.hang_seconds = float(limits[-1]) if limits else HANG_SECONDS
         self.next: int | None = None  # The position of the property whose turn it is.
 
+    def is_done(self) -> bool:
+        """Without a property it gets no turn, and is listed as not run."""
+        return not self.rounds
+
     def command(self, budget: Budget, folder: pathlib.Path) -> list[str]:
         if self.next is None:  # Short campaigns do not all begin with the same properties.
             self.next = budget.small_seed() % len(self.rounds)

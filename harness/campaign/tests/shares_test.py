@@ -11,6 +11,7 @@ from unittest import mock
 from harness.campaign import build, goals
 from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.engines import choose, declared_properties, table, targets
+from harness.campaign.engines.declared_properties import Property
 from harness.campaign.engines.engine import Budget
 from harness.campaign.program import Program
 from harness.campaign.shares import Shares
@@ -50,11 +51,11 @@ class AllEnginesTest(unittest.TestCase):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         program = Program(fake_raftproof.write(folder / "raftproof", explores=True))
         fake_raftproof.write(folder / "raftproof_server")
-        store, built = Store(folder / "store"), dict.fromkeys(targets.targets(), program.path)
+        store, built = Store(folder / "store"), dict.fromkeys((*targets.targets(), "//a:b"), program.path)
         options = argparse.Namespace(strategy=None, engines=names, seconds=seconds, flags=[],
                                      mode="batch", program=None, subject=None, rest=[])
         with (mock.patch.object(table, "build", return_value=built),
-              mock.patch.object(declared_properties, "of_engine", return_value=[]),
+              mock.patch.object(declared_properties, "of_engine", return_value=[Property("//a:b", "A.B")]),
               mock.patch.object(build, "why_no_fuzzers", return_value=None)):
             engines = choose.choose(store, program, options, [], self.fail)
         campaign = Campaign(store, Plan(seconds, jobs), engines, program.build, None)
