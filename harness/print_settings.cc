@@ -99,7 +99,7 @@ void PrintSettings() {
   const auto server = server_sim::OpenServerBackend();
   fmt::print(
       "\n## Whole servers\n\nOf the core's settings, "
-      "[`drive=server`](server-simulation.md) takes {}. It needs 3 to 7 voters "
+      "[`drive=server`](server-simulation.md) takes {}. It needs 1 to 7 voters "
       "and at most 1 spare. For a [limit](size-limits.md), 0 selects the "
       "shipped value.\n",
       CoreSettings(*server, /*taken=*/true));

@@ -4,6 +4,7 @@
 import json
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
@@ -48,8 +49,9 @@ class ServerTest(unittest.TestCase):
 
     def test_runs_are_silent_reach_every_goal_and_stay_far_from_the_bounds(self):
         reached, missed, shares = set(), set(), {}
-        for seed in range(1, 121, 10):
-            report = self.search(0, "--seed", seed, "--runs", 10)
+        for seed in range(1, 361, 30):
+            phase = ("--set", "phase=load", "--runs", 6) if seed % 60 == 1 else ("--runs", 30)
+            report = self.search(0, "--seed", seed, *phase)
             self.assertEqual((report["ignored"], report["search"]["undecided_histories"]), ([], 0))
             reached |= {goal for goal, count in report["milestones"].items() if count}
             shares |= {name: row["max"] for name, row in report["measured"].items()
@@ -61,12 +63,56 @@ class ServerTest(unittest.TestCase):
         self.assertEqual(missed, set())
         self.assertGreater(len(shares), 6)
 
-    def script(self, *actions):
+    def script(self, *actions, nodes=3, **options):
         path = self.work / "script.textproto"
-        path.write_text('format: 1 subject {} setup { name: "drive" is: "server" }\n'
-                        'setup { name: "spares" value: 1 }\n' +
+        subject = " ".join(f'options {{ name: "{name}" value: "{value}" }}'
+                           for name, value in options.items())
+        path.write_text(f'format: 1 subject {{ {subject} }} setup {{ name: "drive" is: "server" }}\n'
+                        f'setup {{ name: "nodes" value: {nodes} }} setup {{ name: "spares" value: 1 }}\n' +
                         "".join(f'actions {{ do: "{one}" }}\n' for one in actions))
         return path
+
+    def story(self, *actions, **settings):
+        """Of a run that must be silent, with its liveness phase."""
+        trace = self.script(*actions, "settle", **settings)
+        self.raftproof(0, "replay", trace)
+        return self.raftproof(0, "view", trace, "--story").stdout.partition("The liveness phase")[0]
+
+    def test_only_a_stuck_cluster_is_revived(self):
+        start = "revive ms=5000", "kill node=1"
+        self.assertNotIn("restarts", self.story(*start, "revive ms=5000"))
+        story = self.story(*start, "kill node=2", "revive ms=300", "put node=3")
+        self.assertIn("Member 2 restarts", story)
+        self.assertRegex(self.story(*start, "kill node=2", "revive ms=300", "put", "wait"), r"action 5 gets 204")
+
+    def test_a_lone_voter_restarts_promotes_a_learner_and_leaves(self):
+        story = self.story("revive ms=5000", "kill node=1", "restart node=1", "revive ms=5000",
+                           "add_spare_as_learner", "wait ms=2000", "promote_spare", "wait ms=1000",
+                           "remove_member", "wait ms=9000", nodes=1, fsync_ms=20)
+        for action in (5, 7, 9):
+            self.assertIn(f"The request of action {action} gets 204", story)
+        self.assertIn("Member 1 takes itself for removed", story)
+
+    def test_faults_of_the_disk_take_effect(self):
+        fsync = "file_fault node=2 call=fsync file=segment effect="
+        for fault, words in ((fsync + "error", "Member 2 exits: "),
+                             (fsync + "power_cut", "Member 2 loses power"),
+                             ("fill_disk", "action 4 gets 507")):
+            self.assertIn(words, self.story("revive ms=5000", fault, "wait ms=500", "put value_bytes=600000",
+                                            "wait ms=2000"))
+
+    def test_a_delayed_connection_loses_nothing(self):
+        delays = [f"delay_connection peer={peer} stream=appends ms=700" for peer in (1, 2)]
+        trace = "revive ms=5000", "wait ms=500", *delays, "put"
+        self.assertNotIn("gets 204", self.story(*trace, "wait ms=600", nodes=2))
+        self.assertIn("gets 204", self.story(*trace, "wait ms=800", nodes=2))
+
+    def test_scripts_reach_each_documented_status(self):
+        actions = ("revive ms=5000", "wait ms=1500", "send_fixed_requests requests=1000",
+                   *(f"use_own_keys requests=100 script={seed}" for seed in range(3)), "wait ms=30000")
+        stories = self.story(*actions) + self.story(*actions, compat=1)
+        self.assertEqual(set(re.findall(r"At member .* gets (\d+)", stories)) - {"307"},
+                         set("200 204 304 400 403 404 405 409 412 413 414 415 421 422 431 501 503 504".split()))
 
     def test_named_faults_take_effect_and_are_printed(self):
         reset = "reset_connection node=1 peer=2 stream=appends after_bytes=1400"
@@ -167,11 +213,11 @@ class ServerTest(unittest.TestCase):
         self.assertIn("progress_under_load (with fsync_ms=200)", report["ignored"])
 
     def test_what_servers_cannot_do_is_refused(self):
-        for words, error in ((("run", "--nodes", 2), "3 to 7 nodes"),
+        for words, error in ((("run", "--nodes", 2, "--set", "phase=load"), "3 to 7 unless phase=faults"),
                              (("run", "--strategy", "pct"), "draws its own actions"),
                              (("run", "--guided"), "draws its own actions"),
                              (("run", "--set", "rtt_ms=7"), "must be one of"),
-                             (("run", "--set", "pre_vote=all"), "unknown setting"),
+                             (("run", "--set", "check_quorum=all"), "unknown setting"),
                              (("rapidcheck",), "supports only"),
                              (("explore",), "supports only")):
             self.assertIn(error, self.raftproof(2, *words, "--set", "drive=server").stderr)

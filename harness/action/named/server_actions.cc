@@ -2,6 +2,8 @@
 
 #include <vector>
 
+#include "harness/action/named/file_sites.h"
+
 namespace harness::server_sim {
 namespace parameter {
 namespace {
@@ -15,32 +17,58 @@ NamedAction FaultRow(Fault fault, std::string_view name,
           sentence};
 }
 
+// Returns these rows after those of the requests that fit any run.
+std::vector<NamedAction> WithCommonRows(std::vector<NamedAction> rows) {
+  using enum Verb;
+  rows.insert(
+      rows.begin(),
+      {{"list_members",
+        kRead,
+        kListMembers,
+        {kNode},
+        "A client lists the members with their addresses."},
+       {"read_status",
+        kRead,
+        kReadStatus,
+        {kNode},
+        "A client reads the status."},
+       {"read_metrics",
+        kRead,
+        kReadMetrics,
+        {kNode},
+        "A client reads the metrics."},
+       {"use_own_keys",
+        kRead,
+        kUseOwnKeys,
+        {kNode, kRequests, kScript},
+        "A client begins a [script](server-simulation.md#scripts) on keys of "
+        "its own. `script` is the seed."},
+       {"send_fixed_requests",
+        kRead,
+        kSendFixed,
+        {kNode, kRequests, kScript},
+        "A client begins to send the [fixed "
+        "requests](server-simulation.md#scripts), from number `script` on."}});
+  return rows;
+}
+
 // NOLINTNEXTLINE(readability-function-size): one row for each action.
 std::vector<NamedAction> FaultPhaseRows() {
   using enum Verb;
   return {
       {"wait", kTick, {}, {kWaitMs}, "Time passes, by default 100 ms."},
-      {"list_members",
-       kRead,
-       kListMembers,
-       {kNode},
-       "A client lists the members with their addresses."},
+      FaultRow(Fault::kRevive, "revive", {kLastsMs},
+               "Time passes until the leader commits a write. After `ms` "
+               "without one, all faults end and all members restart."),
+      FaultRow(Fault::kRequestBurst, "request_burst", {kRequests, kLastsMs},
+               "Clients begin to send so many random reads and writes, within "
+               "about `ms`."),
       {"list_keys",
        kRead,
        kListKeys,
        {kNode, kRange, kKey, kLimit},
        "A client lists all pairs, or those with the prefix `key`, or those "
        "after it. `limit` is the page size."},
-      {"read_status",
-       kRead,
-       kReadStatus,
-       {kNode},
-       "A client reads the status."},
-      {"read_metrics",
-       kRead,
-       kReadMetrics,
-       {kNode},
-       "A client reads the metrics."},
       {"get",
        kRead,
        {},
@@ -84,11 +112,20 @@ std::vector<NamedAction> FaultPhaseRows() {
        2,
        {kNode},
        "The spare is added as a learner."},
-      {"promote_spare", kChange, 3, {kNode}, "The spare becomes a voter."},
+      {"promote_spare",
+       kChange,
+       3,
+       {kNode, kForce},
+       "The spare becomes a voter."},
+      {"remove_member",
+       kChange,
+       kRemoveMember,
+       {kNode, kMember},
+       "A member is removed, by default the one that gets the request."},
       {"change_address",
        kChange,
        kChangeAddress,
-       {kNode, kMember},
+       {kNode, kMember, kForce},
        "A member, by default the last one, gets the other of its machine's 2 "
        "addresses."},
       FaultRow(Fault::kReset, "reset_connection",
@@ -108,6 +145,13 @@ std::vector<NamedAction> FaultPhaseRows() {
                {kStream, kAfterBytes, kEnd, kResetAfterMs},
                "The next request of that kind goes silent: for good, or until "
                "a reset."),
+      FaultRow(Fault::kDelay, "delay_connection",
+               {kNode, kPeer, kStream, kEnd, kConnection, kLastsMs},
+               "Nothing reaches one end of a connection for `ms`, and nothing "
+               "is lost."),
+      FaultRow(Fault::kDelayNext, "delay_next_request",
+               {kStream, kEnd, kLastsMs},
+               "The same for the next request of that kind."),
       FaultRow(Fault::kEndStream, "end_stream",
                {kNode, kPeer, kStream, kConnection},
                "A stream ends in good order, as etcd and proxies end it."),
@@ -125,6 +169,16 @@ std::vector<NamedAction> FaultPhaseRows() {
           Fault::kSlowClient, "slow_client", {kNode, kHabit},
           "A client misbehaves. One that trickles sends a byte per "
           "second, and so does one that ignores the refusal of its long body."),
+      FaultRow(
+          Fault::kFileFault, "file_fault",
+          {kNode, file_site::kCall, file_site::kFile, kNthCall, kFileEffect},
+          "The effect strikes call number `nth` from here on such a file, "
+          "even after a restart. Several such faults can wait."),
+      {"fill_disk",
+       kFill,
+       {},
+       {kNode, kFreeBytes},
+       "The disk has only so much free space, until the process ends."},
       FaultRow(Fault::kStop, "stop", {kNode},
                "The member shuts down in good order."),
   };
@@ -171,14 +225,16 @@ std::vector<NamedAction> LoadPhaseRows() {
 }  // namespace parameter
 
 const ActionTable& FaultPhaseActions() {
-  static const ActionTable table = {"Servers with faults",
-                                    parameter::FaultPhaseRows()};
+  static const ActionTable table = {
+      "Servers with faults",
+      parameter::WithCommonRows(parameter::FaultPhaseRows())};
   return table;
 }
 
 const ActionTable& LoadPhaseActions() {
-  static const ActionTable table = {"Servers under load",
-                                    parameter::LoadPhaseRows()};
+  static const ActionTable table = {
+      "Servers under load",
+      parameter::WithCommonRows(parameter::LoadPhaseRows())};
   return table;
 }
 

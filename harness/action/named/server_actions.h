@@ -27,6 +27,11 @@ enum class Fault : uint8_t {
   kLongValue = 10,
   kFlipBit = 11,
   kSoak = 12,
+  kRevive = 13,
+  kDelay = 14,
+  kDelayNext = 15,
+  kRequestBurst = 16,
+  kFileFault = 17,
 };
 
 // The `option` of a `propose` that writes many keys, of a `read` that lists the
@@ -34,10 +39,13 @@ enum class Fault : uint8_t {
 inline constexpr uint64_t kPutMany = 5;
 inline constexpr uint64_t kListMembers = 1;
 inline constexpr uint64_t kChangeAddress = 4;
+inline constexpr uint64_t kRemoveMember = 5;  // Of a `change`.
 // Further options of a `read`.
 inline constexpr uint64_t kListKeys = 6;
 inline constexpr uint64_t kReadStatus = 7;
 inline constexpr uint64_t kReadMetrics = 8;
+inline constexpr uint64_t kUseOwnKeys = 9;
+inline constexpr uint64_t kSendFixed = 10;
 
 // Returns nothing unless `action` is a `fail`. A phase ignores a fault that it
 // lacks.
@@ -60,6 +68,8 @@ inline constexpr auto kHabits = std::to_array<std::string_view>(
      "closes_in_body", "ignores_refusal"});
 inline constexpr auto kWorkers =
     std::to_array<std::string_view>({"read", "append", "snapshot", "apply"});
+inline constexpr auto kFileEffects =
+    std::to_array<std::string_view>({"error", "disk_fills", "power_cut"});
 inline constexpr auto kEnds =
     std::to_array<std::string_view>({"dialling", "accepting"});
 inline constexpr auto kEndings =
@@ -67,7 +77,7 @@ inline constexpr auto kEndings =
 inline constexpr auto kMembers =
     std::to_array<std::string_view>({"follower", "leader"});
 
-constexpr Parameter Choice(std::string_view name, uint64_t Action::* field,
+constexpr Parameter Choice(std::string_view name, uint64_t Action::*field,
                            std::span<const std::string_view> choices) {
   return {.name = name, .field = field, .choices = choices};
 }
@@ -88,6 +98,10 @@ inline constexpr std::array<std::string_view, 3> kRanges = {"all", "prefix",
 inline constexpr Parameter kRange = Choice("range", &Action::nth, kRanges);
 inline constexpr Parameter kLimit = {"limit", &Action::index};
 inline constexpr Parameter kRepeats = {"repeats", &Action::nth};
+inline constexpr Parameter kForce = Flag("force", 1);
+inline constexpr Parameter kRequests = {"requests", &Action::nth};
+inline constexpr Parameter kScript = {"script", &Action::key};
+inline constexpr Parameter kLastsMs = {"ms", &Action::term};
 
 inline constexpr Parameter kStream = Choice("stream", &Action::key, kStreams);
 inline constexpr Parameter kAfterBytes = {"after_bytes", &Action::index};
@@ -100,6 +114,10 @@ inline constexpr Parameter kFirstPasses = Flag("first_packet_passes", 1);
 inline constexpr Parameter kWorker = Choice("worker", &Action::key, kWorkers);
 inline constexpr Parameter kRoundMs = {"round_ms", &Action::index};
 inline constexpr Parameter kHabit = Choice("habit", &Action::key, kHabits);
+inline constexpr Parameter kFileEffect =
+    Choice("effect", &Action::term, kFileEffects);
+inline constexpr Parameter kNthCall = {"nth", &Action::nth, 1, 0, 1};
+inline constexpr Parameter kFreeBytes = {"free_bytes", &Action::option};
 
 inline constexpr Parameter kFollower = {"follower", &Action::key};
 inline constexpr Parameter kDownMs = {"down_ms", &Action::option};

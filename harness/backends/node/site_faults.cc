@@ -31,6 +31,7 @@ std::optional<FileEffect> SiteFaults::Count(uint64_t site) {
     const FileEffect effect = aim->effect;
     aims_.erase(aim);
     struck_.push_back(site);
+    if (on_strike != nullptr) on_strike(site, effect);
     return effect;
   }
   return std::nullopt;

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string_view>
 #include <vector>
@@ -30,6 +31,9 @@ class SiteFaults {
   // Counts one call, and removes the fault that strikes it.
   std::optional<FileEffect> Count(uint64_t site);
   void AddTo(FileSiteCounts& counts) const;
+
+  // Precedes the effect of each fault. May be null.
+  std::function<void(uint64_t site, FileEffect effect)> on_strike;
 
  private:
   struct Fault {

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "raft/cluster/node/answer.h"
 #include "raft/types.h"
 
 namespace harness::server_sim {
@@ -48,6 +49,7 @@ struct Call {
   uint64_t head_bytes = 0;            // Of a header that only takes space.
   Range range = Range::kAll;
   uint64_t limit = 0;  // Of a list. 0: the server's default.
+  bool force = false;  // Of a promotion or a change of address.
 
   bool has_key() const { return kind <= Kind::kGet; }
   bool changes_members() const {
@@ -92,6 +94,7 @@ struct Reply {
   unsigned status = 0;    // As in HTTP. 0: no response.
   raft::Index index = 0;  // Of the entry, or the last one that a read saw.
   std::string text = {};  // Why it failed.
+  raft::Reason reason = raft::Reason::kNone;  // Of a call without HTTP.
 
   // True if the cluster has served the call, even if a condition failed.
   bool served() const {

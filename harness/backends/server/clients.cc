@@ -64,6 +64,7 @@ raft::http::Request MemberRequest(const Call& call) {
   } else {
     request.method = call.kind == CallKind::kRemove ? "DELETE" : "PUT";
   }
+  if (call.force) request.target += "?force";
   if (call.has_address())
     request.body = std::string_view(PeerUrl(call.member, call.second_address));
   return request;
@@ -113,13 +114,17 @@ void Clients::CallNode(uint64_t number) {
   if (!servers_.up(call.at)) return Finish(number, {.text = "it is down"});
   raft::Node& node = *servers_.program(call.at).direct_node();
   // The node also answers when the run has ended, and the clock has stopped.
-  const raft::Done done = [this, number,
+  const raft::Done done = [this, number, call, attempt = causes_.Begin(call),
                            &clock = run_.clock](raft::Answer&& answer) {
     const HeapOwner harness;
     constexpr std::array kStatusByOutcome = {204U, 503U, 504U};
     const Reply reply = {kStatusByOutcome[std::to_underlying(answer.outcome)],
-                         answer.place.index, std::move(answer.detail)};
-    clock.At(clock.now(), [this, number, reply] { Finish(number, reply); });
+                         answer.place.index, std::move(answer.detail),
+                         answer.reason};
+    clock.At(clock.now(), [this, number, call, attempt, reply] {
+      causes_.End(call, attempt, reply);
+      Finish(number, reply);
+    });
   };
   if (call.writes())
     return node.Propose(raft::Payload(std::string(call.bytes + 1, 'c')),
@@ -170,13 +175,13 @@ raft::http::Request Clients::RequestOf(const Open& open) const {
 void Clients::SendRequest(uint64_t number) {
   Open& open = open_.at(number);
   const NodeId at = open.call.at;
-  open.incarnation = servers_.incarnation(at);
+  open.attempt = causes_.Begin(open.call);
   if (open.call.kind == CallKind::kListKeys) {
     open.reads = lists_.Begin(open.call);
   } else if (open.call.only_inspects()) {
     open.before = servers_.GlanceOf(at);
   }
-  if (auto& idle = idle_[{at, open.incarnation}]; !idle.empty()) {
+  if (auto& idle = idle_[{at, open.attempt.incarnation}]; !idle.empty()) {
     open.http = std::move(idle.back());
     idle.pop_back();
   } else {
@@ -214,7 +219,7 @@ void Clients::OnResponse(uint64_t number,
   };
   if (run_.events.During(check) != nullptr && open.operation != 0)
     history_.Blame(open.operation);
-  auto& idle = idle_[{open.call.at, open.incarnation}];
+  auto& idle = idle_[{open.call.at, open.attempt.incarnation}];
   // A soak test prefers the oldest connection, so that a leak in it adds up.
   if (run_.settings.is_soak()) {
     idle.insert(std::ranges::lower_bound(idle, open.http.number, std::greater(),
@@ -256,9 +261,12 @@ void Clients::FollowRedirect(uint64_t number, std::string_view location) {
 
 void Clients::CheckReply(const Open& open, const Reply& reply) {
   const Call& call = open.call;
+  const bool is_too_long =
+      reply.status != 0 && IsPastALimit(run_, call, reply.status);
+  causes_.End(call, open.attempt, reply, is_too_long);
   if (reply.status == 0) {
     if (reply.text.ends_with("did not respond in time") &&
-        servers_.incarnation(call.at) == open.incarnation) {
+        servers_.incarnation(call.at) == open.attempt.incarnation) {
       run_.events.Violate(
           kResponsesAreValid, "unanswered",
           "member {} has not answered a request for {} within {} s", call.at,
@@ -268,7 +276,7 @@ void Clients::CheckReply(const Open& open, const Reply& reply) {
   }
   if (reply.text.ends_with("overloaded"))
     run_.events.Reach(Milestone::kClientTurnedAway);
-  if (IsPastALimit(run_, call, reply.status)) return;
+  if (is_too_long) return;
   if (call.writes() && reply.status == 204 && reply.index == 0) {
     run_.events.Violate(
         kResponsesAreValid, "index",
@@ -291,7 +299,7 @@ void Clients::CheckInspection(const Open& open, raft::Index index,
     return servers_.memberships().CheckList(call.at, index, body);
   if (call.kind == CallKind::kListKeys)
     return lists_.Check(call, open.reads, index, body);
-  if (servers_.incarnation(call.at) != open.incarnation) return;
+  if (servers_.incarnation(call.at) != open.attempt.incarnation) return;
   const Observed member = {call.at, open.before, servers_.GlanceOf(call.at),
                            lists_};
   if (call.kind == CallKind::kStatus) return CheckStatus(run_, member, body);

@@ -11,6 +11,7 @@
 #include "harness/backends/server/call.h"
 #include "harness/backends/server/checks/http_history.h"
 #include "harness/backends/server/checks/key_lists.h"
+#include "harness/backends/server/checks/reply_causes.h"
 #include "harness/backends/server/servers.h"
 #include "raft/cluster/http/web/client.h"
 
@@ -45,7 +46,7 @@ class Clients {
     size_t operation = 0;
     raft::Index since = 0;  // `position_` before the first attempt.
     bool repeated = false;
-    uint64_t incarnation = 0;  // Of the member.
+    ReplyCauses::Attempt attempt = {};
     HttpClient http = {};
     KeyLists::Reads reads = {};  // Of a list of keys.
     raft::Glance before = {};    // Of the member, for its status or metrics.
@@ -66,6 +67,7 @@ class Clients {
   Servers& servers_;
   HttpHistory history_{run_};
   KeyLists lists_{run_, history_};
+  ReplyCauses causes_{run_, servers_};
   Process process_;
   raft::http::Loop loop_{process_};
   uint64_t last_number_ = 0;

@@ -4,18 +4,17 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "harness/backends/server/slow_client.h"
-
 namespace harness::server_sim {
 namespace {
 
-static_assert(parameter::kStreams.size() == kPurposes &&
-              parameter::kHabits.size() == SlowClient::kHabits);
+static_assert(parameter::kStreams.size() == kPurposes);
 
 // A stream carries its data to the dialler, and a post from it. 0 is any.
 bool CarriesData(const Connection& connection, NodeId from, NodeId to) {
@@ -57,6 +56,23 @@ void BreakAfter(Run& run, const Connection& connection, const Action& action,
   end.trap_at = end.received + std::min<uint64_t>(bytes, UINT32_MAX);
 }
 
+// An end that waits for a retransmission sends nothing, and keeps its bytes.
+void Delay(Run& run, const Connection& connection, const Action& action) {
+  const Micros lasts =
+      std::min(DurationOf(parameter::kLastsMs(action)), 20 * kSecond);
+  const EndpointPtr sender = parameter::kEnd(action) == 0
+                                 ? FarEnd(connection.dialler)
+                                 : connection.dialler;
+  run.Note(Timeline::Kind::kFault, sender->machine,
+           "The bytes of member {} on {} are delayed by {}.", sender->machine,
+           connection.Describe(), SecondsText(lasts));
+  sender->backs_off = true;
+  run.clock.At(run.now() + lasts, [&run, sender] {
+    sender->backs_off = false;
+    run.tcp.Flush(sender);
+  });
+}
+
 // Flips a bit in the body of a stream or a post. Headers have no checksum.
 void FlipAfter(Run& run, const Connection& connection, const Action& action) {
   Endpoint& end =
@@ -78,17 +94,10 @@ void FlipAfter(Run& run, const Connection& connection, const Action& action) {
 
 class FaultPhase final : public Interpreter {
  public:
-  FaultPhase(Run& run, Servers& servers, Clients& clients)
-      : run_(run), servers_(servers), clients_(clients) {
-    background_.emplace(
-        run, "requests", run.settings.requests_per_s, [this](Random& random) {
-          constexpr std::array kKinds = {Call::Kind::kGet, Call::Kind::kGet,
-                                         Call::Kind::kPut,
-                                         Call::Kind::kSessionPut};
-          clients_.Send({.kind = kKinds[random.Below(kKinds.size())],
-                         .at = 1 + random.Below(setup_.nodes),
-                         .key = random.Below(kConditionalKey - 1)});
-        });
+  FaultPhase(Run& run, Servers& servers, Clients& clients, Requests& requests)
+      : run_(run), servers_(servers), clients_(clients), requests_(requests) {
+    background_.emplace(run, "requests", run.settings.requests_per_s,
+                        std::bind_front(&Requests::SendAny, &requests));
   }
 
   bool Do(const Action& action) override {
@@ -102,9 +111,16 @@ class FaultPhase final : public Interpreter {
       run_.Wait(time);
     } else if (action.verb == Verb::kMend) {
       servers_.HealLinks();
+    } else if (fault == Fault::kRevive) {
+      Revive(DurationOf(parameter::kLastsMs(action)));
+    } else if (fault == Fault::kRequestBurst) {
+      return BeginBurst(action);
     } else if (fault == Fault::kFlipBit) {
-      return FlipBit(action);
-    } else if (fault && *fault <= Fault::kEndStream) {
+      // Members that may meet raftexample send no checksums.
+      return run_.settings.compat == 0 && FlipBit(action);
+    } else if (fault &&
+               (*fault <= Fault::kEndStream || fault == Fault::kDelay ||
+                fault == Fault::kDelayNext)) {
       return BreakConnection(*fault, action);
     } else {
       const NodeId id =
@@ -117,19 +133,57 @@ class FaultPhase final : public Interpreter {
 
   void BeginLiveness() override {
     background_.reset();
-    run_.WaitUntil(kElectionBound, [this] {
-      return std::ranges::all_of(slow_clients_, &SlowClient::done);
-    });
+    burst_.reset();
   }
 
  private:
+  // A member that is refused for its quota has nothing to commit.
+  bool CommitsWithin(Micros limit) {
+    const auto served = std::make_shared<bool>(false);
+    NodeId requested_at = raft::kNone;
+    Micros next_request = 0;
+    return run_.WaitUntil(limit, [&] {
+      const NodeId leader = servers_.Leader();
+      if (*served || leader == raft::kNone ||
+          (leader == requested_at && run_.now() < next_request))
+        return *served;
+      requested_at = leader;
+      next_request = run_.now() + (kElectionTimeout / 2);
+      clients_.Send(
+          {Call::Kind::kPut, leader, kConditionalKey + 1},
+          [this, served](const Reply& reply) {
+            *served |= reply.served() ||
+                       (reply.status == 507 && run_.settings.quota_bytes != 0);
+          });
+      return false;
+    });
+  }
+
+  // The liveness phase judges a cluster that stays stuck.
+  void Revive(Micros patience) {
+    run_.Note(Timeline::Kind::kAction, raft::kNone,
+              "A client waits for a commit.");
+    if (CommitsWithin(patience)) return;
+    servers_.EndFaults();
+    CommitsWithin(10 * kElectionTimeout);
+  }
+
+  bool BeginBurst(const Action& action) {
+    constexpr uint64_t kRequestsMax = 1000;
+    const uint64_t count = parameter::kRequests(action);
+    if (count == 0 || count > kRequestsMax) return false;
+    const Micros lasts = DurationOf(parameter::kLastsMs(action));
+    run_.Note(Timeline::Kind::kAction, raft::kNone,
+              "Clients begin to send {} requests within about {}.", count,
+              SecondsText(lasts));
+    burst_.emplace(run_, fmt::format("burst {}", ++bursts_),
+                   std::clamp<uint64_t>(count * kSecond / lasts, 1, 10'000),
+                   std::bind_front(&Requests::SendAny, &requests_), count);
+    return true;
+  }
+
   bool DoAt(NodeId id, const Action& action) {
     switch (action.verb) {
-      case Verb::kPropose:
-        return Request(id, action);
-      case Verb::kRead:
-        return action.option >= kListKeys ? Inspect(id, action)
-                                          : Request(id, action);
       case Verb::kKill:
         return servers_.End(id, Ending::kKill);
       case Verb::kCrash:
@@ -142,121 +196,28 @@ class FaultPhase final : public Interpreter {
                   "The link from member {} to member {} falls silent.", id,
                   action.peer);
         return run_.tcp.link(id, action.peer).cut = true;
+      case Verb::kFill:
+        run_.Note(Timeline::Kind::kFault, id,
+                  "The disk of member {} has {} free bytes.", id,
+                  parameter::kFreeBytes(action));
+        servers_.disk(id).Fill(parameter::kFreeBytes(action));
+        return true;
       case Verb::kIsolate:
         servers_.Isolate(id);
         return true;
-      case Verb::kTransfer:
-        if (action.peer == raft::kNone) return false;
-        Send({.kind = Call::Kind::kTransfer, .at = id, .member = action.peer});
-        return true;
-      case Verb::kChange:
-        return Change(id, action);
       default:
-        return false;
+        return requests_.Do(id, action);
     }
-  }
-
-  // A request to add the spare has the address that it already has, if any.
-  bool Change(NodeId id, const Action& action) {
-    constexpr std::array kKinds = {
-        Call::Kind::kAddVoter, Call::Kind::kRemove, Call::Kind::kAddLearner,
-        Call::Kind::kPromote, Call::Kind::kChangeAddress};
-    static_assert(kKinds[kChangeAddress] == Call::Kind::kChangeAddress);
-    const bool moves = action.option == kChangeAddress;
-    if ((setup_.spares == 0 && !moves) || action.option >= kKinds.size())
-      return false;
-    const NodeId member = moves && parameter::kMember(action) != 0
-                              ? parameter::kMember(action)
-                              : setup_.total();
-    const bool has_second = servers_.memberships().AddressOf(member) ==
-                            PeerUrl(member, /*second=*/true);
-    if (!moves) servers_.Start(member);
-    Send({.kind = kKinds[action.option],
-          .at = id,
-          .member = member,
-          .second_address = has_second != moves});
-    return true;
-  }
-
-  void PutMany(NodeId id, uint64_t count) {
-    for (uint64_t i = 1; i <= count; ++i)
-      clients_.Send(
-          {.kind = Call::Kind::kPut, .at = id, .key = kConditionalKey + i});
-    run_.Note(Timeline::Kind::kAction, id,
-              "Clients put {} short values at member {}.", count, id);
-  }
-
-  bool Request(NodeId id, const Action& action) {
-    constexpr uint64_t kRepeatsMax = 1000;
-    constexpr uint64_t kBytesMax = 8 << 20;
-    const uint64_t repeats = parameter::kRepeats(action);
-    const uint64_t bytes = parameter::kValueBytes(action);
-    Call call = {.at = id, .key = parameter::kKey(action)};
-    if (action.option > kPutMany || call.key > kConditionalKey ||
-        repeats > kRepeatsMax || bytes > kBytesMax / (repeats + 1))
-      return false;
-    if (action.verb == Verb::kRead) {
-      call.head_bytes = parameter::kHeadBytes(action);
-      if (action.option == kListMembers)
-        call = {.kind = Call::Kind::kListMembers, .at = id, .member = id};
-    } else if (action.option == kPutMany) {
-      PutMany(id, repeats + 1);
-      return true;
-    } else {
-      call.kind = static_cast<Call::Kind>(action.option);
-      if (call.kind >= Call::Kind::kDelete) call.key = kConditionalKey;
-      if (!call.deletes()) call.bytes = bytes;
-    }
-    Send(call, repeats);
-    return true;
-  }
-
-  bool Inspect(NodeId id, const Action& action) {
-    constexpr std::array kKinds = {Call::Kind::kListKeys, Call::Kind::kStatus,
-                                   Call::Kind::kMetrics};
-    constexpr uint64_t kLimitMax = 1000;
-    const Call call = {
-        .kind = kKinds[std::min(action.option, kReadMetrics) - kListKeys],
-        .at = id,
-        .key = parameter::kKey(action),
-        .member = id,
-        .range = static_cast<Call::Range>(parameter::kRange(action)),
-        .limit = parameter::kLimit(action)};
-    if (action.option > kReadMetrics || call.limit > kLimitMax ||
-        parameter::kRange(action) >= parameter::kRanges.size())
-      return false;
-    Send(call);
-    return true;
-  }
-
-  // Only the first copy's reply is noted.
-  void Send(const Call& call, uint64_t repeats = 0) {
-    const size_t number = clients_.Send(
-        call,
-        [&run = run_, at = call.at, action = run_.action](const Reply& reply) {
-          run.Note(
-              Timeline::Kind::kObservation, at,
-              "The request of action {} gets {}{}{}.", action,
-              reply.status == 0 ? "no response" : std::to_string(reply.status),
-              reply.text.empty() ? "" : ": ", reply.text);
-        });
-    for (uint64_t i = 0; i < repeats; ++i) clients_.Send(call);
-    run_.Note(Timeline::Kind::kAction, call.at,
-              "Request{} at member {}: {} {} {}{}{}.",
-              number == 0 ? "" : fmt::format(" {}", number), call.at,
-              VerbOf(call.kind), call.has_key() ? "key" : "member",
-              call.has_key() ? call.key : call.member,
-              call.bytes == 0 ? "" : fmt::format(", {} bytes", call.bytes),
-              repeats == 0 ? "" : fmt::format(", {} times", repeats + 1));
   }
 
   bool Inject(Fault fault, NodeId id, const Action& action) {
     constexpr std::array kWorkers = {raft::kReadWorker, raft::kAppendWorker,
                                      raft::kSnapshotWorker, raft::kApplyWorker};
     const uint64_t worker = parameter::kWorker(action);
-    const uint64_t habit = parameter::kHabit(action);
     if (fault == Fault::kHangLargeFrames) {
       servers_.HangLargeFrames(id, parameter::kFirstPasses(action) != 0);
+    } else if (fault == Fault::kFileFault) {
+      return AimAtFile(id, action);
     } else if (fault == Fault::kSlowWorker && servers_.up(id) &&
                worker < kWorkers.size()) {
       const Micros latency =
@@ -265,16 +226,21 @@ class FaultPhase final : public Interpreter {
                 "Each round of {} on member {} takes up to {}.",
                 kWorkers[worker], id, SecondsText(latency));
       servers_.threads(id).SetLatency(kWorkers[worker], latency);
-    } else if (fault == Fault::kSlowClient && habit < SlowClient::kHabits) {
-      slow_clients_.push_back(std::make_shared<SlowClient>(
-          run_, static_cast<SlowClient::Habit>(habit),
-          [&servers = servers_, id, first = servers_.incarnation(id)] {
-            return servers.incarnation(id) == first;
-          }));
-      slow_clients_.back()->Connect(clients_.loop(), id);
     } else {
-      return fault == Fault::kStop && servers_.End(id, Ending::kStop);
+      return fault == Fault::kStop ? servers_.End(id, Ending::kStop)
+                                   : requests_.Do(id, action);
     }
+    return true;
+  }
+
+  bool AimAtFile(NodeId id, const Action& action) {
+    if (FaultPhaseActions().Find(action) == nullptr) return false;
+    // The disk of a server does not tell its threads apart.
+    servers_.disk(id).faults().sites().Aim(
+        FileSite(static_cast<FileCall>(file_site::kCall(action)),
+                 static_cast<FileKind>(file_site::kFile(action)), 0),
+        parameter::kNthCall(action),
+        static_cast<FileEffect>(parameter::kFileEffect(action)));
     return true;
   }
 
@@ -285,7 +251,15 @@ class FaultPhase final : public Interpreter {
     const bool silences =
         fault == Fault::kSilence || fault == Fault::kSilenceNext;
     // The client would blame the server for the missing response.
-    if (silences && purpose == Purpose::kClient) return false;
+    const bool delays = fault == Fault::kDelay || fault == Fault::kDelayNext;
+    if ((silences || delays) && purpose == Purpose::kClient) return false;
+    if (fault == Fault::kDelayNext) {
+      servers_.connections().BeforeNext(
+          purpose, [&run = run_, action](const Connection& next) {
+            Delay(run, next, action);
+          });
+      return true;
+    }
     if (fault == Fault::kResetNext || fault == Fault::kSilenceNext) {
       run_.Note(Timeline::Kind::kAction, raft::kNone,
                 "The next {} will fail after {} bytes.", NameOf(purpose),
@@ -304,6 +278,10 @@ class FaultPhase final : public Interpreter {
     const Connection& chosen =
         healthy[parameter::kConnection(action) % healthy.size()];
     if (fault == Fault::kEndStream) return EndStream(chosen);
+    if (delays) {
+      Delay(run_, chosen, action);
+      return true;
+    }
     if (bytes != 0)
       run_.Note(Timeline::Kind::kAction, raft::kNone,
                 "After {} more bytes, {} will fail.", bytes, chosen.Describe());
@@ -351,15 +329,18 @@ class FaultPhase final : public Interpreter {
   const Setup& setup_ = run_.settings.setup;
   Servers& servers_;
   Clients& clients_;
+  Requests& requests_;
   std::optional<Arrivals> background_;
-  std::vector<std::shared_ptr<SlowClient>> slow_clients_;
+  std::optional<Arrivals> burst_;  // The next one replaces it.
+  uint64_t bursts_ = 0;
 };
 
 }  // namespace
 
 std::unique_ptr<Interpreter> NewFaultPhase(Run& run, Servers& servers,
-                                           Clients& clients) {
-  return std::make_unique<FaultPhase>(run, servers, clients);
+                                           Clients& clients,
+                                           Requests& requests) {
+  return std::make_unique<FaultPhase>(run, servers, clients, requests);
 }
 
 }  // namespace harness::server_sim

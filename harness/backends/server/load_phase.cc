@@ -144,35 +144,20 @@ class LoadPhase final : public Interpreter {
     return settled;
   }
 
-  // Runs `disturb`, which the leader and `bystander` must not notice. The
-  // bystander forwards a quarter of the requests.
+  // Runs `disturb`, for which the table of causes excuses neither the leader
+  // nor `bystander`. The bystander forwards a quarter of the requests.
   void Undisturbed(NodeId bystander, const std::function<void()>& disturb) {
-    const raft::Term term = servers_.messages().highest_term();
-    const Micros began = run_.now();
     load_.SendTo({leader_, leader_, leader_, bystander});
     clients_.Drain();
-    (void)load_.TakeFailure();
     disturb();
     run_.Wait(kE);
     clients_.Drain();
-    DemandTerm(kProgressUnderLoad, term);
-    if (const std::string failure = load_.TakeFailure(); !failure.empty()) {
-      Miss(kProgressUnderLoad, "failed_requests",
-           failure + "; the bound is 0 failures beside an undisturbed leader");
-    }
-    ConnectionWatch& connections = servers_.connections();
-    if (std::max(connections.dialled_at(leader_, bystander),
-                 connections.dialled_at(bystander, leader_)) > began) {
-      Miss(kConnectionsAreManaged, "healthy_stream",
-           fmt::format("members {} and {} replaced a stream without a fault",
-                       leader_, bystander));
-    }
   }
 
-  void DemandTerm(std::string_view invariant, raft::Term term) {
+  void DemandTerm(raft::Term term) {
     const raft::Term reached = servers_.messages().highest_term();
     if (reached == term && servers_.Leader() == leader_) return;
-    Miss(invariant, "new_terms",
+    Miss(kHeartbeatsPassBulkData, "new_terms",
          fmt::format(
              "member {} lost its leadership of term {} beside an undisturbed "
              "quorum, and the term is {}; the bound is 0 elections",
@@ -273,7 +258,10 @@ class LoadPhase final : public Interpreter {
           servers_.End(id, action.verb == Verb::kKill ? Ending::kKill
                                                       : Ending::kPowerCut);
           run_.Wait(DurationOf(parameter::kDownMs(action)));
-          CatchUp(id, since, /*has_outage=*/parameter::kOutage(action) == 1);
+          // Without pre-vote, an isolated member raises the term.
+          CatchUp(id, since,
+                  /*has_outage=*/parameter::kOutage(action) == 1 &&
+                      settings_.pre_vote != 0);
         });
   }
 
@@ -395,18 +383,19 @@ class LoadPhase final : public Interpreter {
     if (parameter::kStreamsReset(action) != 0) {
       run_.Note(Timeline::Kind::kFault, raft::kNone,
                 "All append streams are reset.");
+      for (NodeId id = 1; id <= setup_.total(); ++id) run_.Strike(id);
       for (const Connection& stream :
            servers_.connections().Healthy(Purpose::kAppendStream))
         Tcp::Reset(*stream.dialler->far);
     }
-    run_.Note(Timeline::Kind::kFault, at, "A client puts {} kB at member {}.",
+    run_.Note(Timeline::Kind::kAction, at, "A client puts {} kB at member {}.",
               bytes / 1000, at);
     (void)servers_.messages().TakeLongestDelay();
     const uint64_t sent_before = run_.BytesTo(Follower(0));
     load_.Grow(at, bytes);
     const Micros ideal = (at == leader_ ? 1 : 2) * TimeFor(bytes);
     run_.Wait(ideal + kE);
-    DemandTerm(kHeartbeatsPassBulkData, term);
+    DemandTerm(term);
     const Micros delay = servers_.messages().TakeLongestDelay();
     if (delay > kDelayBound) {
       Miss(kHeartbeatsPassBulkData, "delay",

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/backends/server/api/framing.h"
 #include "raft/cluster/node/disk_log.h"
 #include "raft/example/kv_server/server/instance.h"
 #include "raft/example/kv_server/server/listeners.h"
@@ -41,7 +42,7 @@ void Adapt(const Settings& settings, raft::http::PeerTimes& times) {
 }
 
 void Adapt(const Environment& in, raft::NodeOptions& options) {
-  options.watcher = &in.memberships;
+  if (in.settings.pre_vote == 0) options.config.pre_vote = false;
   Override(options.log_kept, in.settings.log_kept);
   if (!in.settings.is_soak()) return;
   options.log_kept_bytes_max = kSoakKeptBytes;
@@ -58,6 +59,10 @@ raft::Result<std::unique_ptr<raft::DiskLog>> OpenSimulatedLog(
   options.cache_bytes = in.settings.phase == Phase::kLoadOnDisk
                             ? options.cache_bytes / kScale
                             : 16 << 20;
+  if (in.settings.small_files != 0) {
+    options.log.segment_bytes = kSoakSegmentBytes;
+    options.cache_bytes = options.page_bytes = 1000;
+  }
   if (in.settings.is_soak()) {
     options.log.segment_bytes = kSoakSegmentBytes;
     options.reserve_bytes = kSoakSegmentBytes;
@@ -79,11 +84,24 @@ kv::Flags FlagsOf(const Environment& in) {
   flags.join = in.id > settings.setup.nodes;
   for (NodeId id = 1; id <= std::max(in.id, settings.setup.nodes); ++id)
     flags.cluster[id] = PeerUrl(id);
-  flags.host = settings.redirects != 0 ? Tcp::HostOf(in.id) : "localhost";
+  flags.host = settings.redirects == 1   ? Tcp::HostOf(in.id)
+               : settings.redirects == 2 ? "0.0.0.0"
+                                         : "localhost";
+  if (settings.redirects == 3)
+    flags.advertise = {false, Tcp::HostOf(in.id), kClientPort};
+  flags.allowed_hosts = {std::string(kAllowedHost)};
+  flags.allowed_origins = {{false, std::string(kAllowedOriginHost), 80}};
   flags.port = kClientPort;
   flags.own = {false, Tcp::HostOf(in.id), kPeerPort};
   flags.lease_reads = settings.leases != 0;
   Override(flags.snapshot_every, settings.snapshot_every);
+  flags.compatible = settings.compat != 0;
+  flags.explicit_cluster_id = settings.cluster_id != 0;
+  Override(flags.cluster_id, settings.cluster_id);
+  flags.tick_ms = settings.tick_ms;
+  flags.election_ticks = kElectionTimeout / kMillisecond / settings.tick_ms;
+  flags.patience_ms = settings.timeout_ms;
+  flags.batch_delay_ms = settings.batch_delay_ms;
   flags.quota.bytes = settings.quota();
   return flags;
 }
@@ -124,9 +142,10 @@ class KvProgram final : public Program {
     options.wrap_transport =
         [this](raft::http::HttpTransport& inner) -> raft::PeerTransport& {
       transport_ = &inner;
-      tap_ = in_.messages.Watch(in_.id, inner);
+      tap_ = in_.messages.Watch(in_.id, inner, in_.watch.observer());
       return *tap_;
     };
+    in_.watch.Join(options.node);
     auto log = OpenSimulatedLog(in_, options.node);
     if (!log) return std::unexpected(log.error());
     return instance_.Start(flags_, std::move(options), *std::move(log));
@@ -217,6 +236,7 @@ class PlainNode final : public Program {
     if (in_.settings.is_soak())
       options.command_bytes_max = in_.settings.value_bytes_max;
     Adapt(in_, options);
+    in_.watch.Join(options);
 
     auto log = OpenSimulatedLog(in_, options);
     if (!log) return std::unexpected(log.error());
@@ -255,7 +275,7 @@ class PlainNode final : public Program {
       PeerOptionsOf(in_),
       {.host = Tcp::HostOf(in_.id), .port = kPeerPort}};
   const std::unique_ptr<raft::PeerTransport> tap_ =
-      in_.messages.Watch(in_.id, transport_);
+      in_.messages.Watch(in_.id, transport_, in_.watch.observer());
   SizedState state_{in_.storage, in_.settings};
   std::unique_ptr<raft::Node> node_;
 };

@@ -7,6 +7,7 @@
 
 #include "harness/backends/node/node_disk.h"
 #include "harness/backends/server/call.h"
+#include "harness/backends/server/checks/cause_watch.h"
 #include "harness/backends/server/checks/message_checks.h"
 #include "harness/backends/server/os/process.h"
 #include "harness/backends/server/run.h"
@@ -31,7 +32,7 @@ struct Environment {
   Process& process;
   Storage& storage;
   MessageChecks& messages;
-  raft::Watcher& memberships;
+  ProcessWatch& watch;
   raft::Logger& logger;
 };
 

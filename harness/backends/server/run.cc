@@ -52,6 +52,35 @@ uint64_t Run::BytesTo(NodeId id) {
   return bytes;
 }
 
+causes::Facts& Run::facts() {
+  facts_.AdvanceTo(Ago(0));
+  return facts_;
+}
+
+void Run::NoteLink(NodeId a, NodeId b, causes::PeerFact fact, bool holds) {
+  if (!holds || a == b) return;
+  facts().Note(a, b, fact);
+  facts_.Note(b, a, fact);
+}
+
+void Run::Strike(NodeId id) {
+  for (NodeId other = 1; other <= settings.setup.total(); ++other) {
+    NoteLink(id, other, causes::PeerFact::kLinkHasFault);
+    facts().Note(other, causes::Fact::kFaultStruck,
+                 id == other || id == raft::kNone);
+  }
+}
+
+void Run::ReportLast(NodeId id, invariants::Violation violation) {
+  if (uncaused || events.violated()) return;
+  const HeapOwner harness;
+  Note(Timeline::Kind::kObservation, id, "This has no cause: {}.",
+       violation.evidence);
+  violation.evidence =
+      fmt::format("at {}, {}", SecondsText(now()), violation.evidence);
+  uncaused = std::move(violation);
+}
+
 void Run::Wait(Micros time) {
   const Micros end = now() + time;
   while (!events.violated() && clock.RunNext(end)) {
@@ -67,11 +96,13 @@ bool Run::WaitUntil(Micros limit, const std::function<bool()>& done) {
 }
 
 Arrivals::Arrivals(Run& run, std::string_view name, uint64_t per_second,
-                   std::function<void(Random&)> send)
+                   std::function<void(Random&)> send, uint64_t calls_max)
     : random_(run.Stream(name)),
+      calls_left_(calls_max),
       alarm_(run.clock, [this, &run, per_second, send = std::move(send)] {
         const Micros mean = kSecond / per_second;
-        alarm_.Set(run.now() + (mean / 2) + random_.Below(mean));
+        if (--calls_left_ != 0)
+          alarm_.Set(run.now() + (mean / 2) + random_.Below(mean));
         send(random_);
       }) {
   if (per_second != 0) alarm_.Set(run.now());

@@ -3,14 +3,17 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "harness/action/timeline.h"
+#include "harness/backends/causes/table.h"
 #include "harness/backends/node/events.h"
 #include "harness/backends/server/os/heap_ledger.h"
 #include "harness/backends/server/os/tcp.h"
@@ -60,9 +63,33 @@ struct Run {
   void Wait(Micros time);
   bool WaitUntil(Micros limit, const std::function<bool()>& done);
 
+  // Those that are noted next get the present time.
+  causes::Facts& facts();
+  // The time of the facts from `age` ago on.
+  causes::Facts::Time Ago(Micros age) const {
+    return 1 + now() - std::min(age, now());
+  }
+  // Notes the fact at both ends.
+  void NoteLink(NodeId a, NodeId b, causes::PeerFact fact, bool holds = true);
+  // A fault strikes a member or its connections now. kNone stands for the
+  // clients' machine. Each note of Timeline::Kind::kFault calls this.
+  void Strike(NodeId id);
+  // Reports the cost unless it has a cause. The text describes it.
+  template <typename... Args>
+  void Demand(causes::Cost cost, const causes::Evidence& evidence,
+              fmt::format_string<Args...> format, Args&&... args) {
+    if (uncaused || HasCause(cost, evidence)) return;
+    ReportLast(
+        evidence.node,
+        WithoutCause(cost, fmt::format(format, std::forward<Args>(args)...)));
+  }
+  // Sets `uncaused`, unless an earlier cost has.
+  void ReportLast(NodeId id, invariants::Violation violation);
+
   template <typename... Args>
   void Note(Timeline::Kind kind, NodeId id, fmt::format_string<Args...> format,
             Args&&... args) {
+    if (kind == Timeline::Kind::kFault) Strike(id);
     if (!events.takes_notes()) return;
     const HeapOwner harness;
     timeline.events.push_back(
@@ -81,17 +108,24 @@ struct Run {
   HeapLedger heap;      // It counts only in a soak test.
   Timeline timeline;
   std::vector<Measurement> measurements;
+  // The first cost without a cause. It is reported when the run ends, because
+  // any other violation names the bug more precisely.
+  std::optional<invariants::Violation> uncaused;
+
+ private:
+  causes::Facts facts_{settings.setup.total()};
 };
 
 // Calls `send` about `per_second` times a second, whatever became of earlier
-// calls, until it is destroyed.
+// calls, until it has made `calls_max` calls or is destroyed.
 class Arrivals {
  public:
   Arrivals(Run& run, std::string_view name, uint64_t per_second,
-           std::function<void(Random&)> send);
+           std::function<void(Random&)> send, uint64_t calls_max = UINT64_MAX);
 
  private:
   Random random_;
+  uint64_t calls_left_;
   Alarm alarm_;
 };
 

@@ -137,7 +137,8 @@ class ServerBackend final : public Backend {
       const SubjectSettings& settings) const override {
     constexpr auto kShared = std::to_array<std::string_view>(
         {"linearizability", "no_panic", "no_hang", "progress",
-         node_sim::kResourcesAreBounded});
+         node_sim::kResourcesAreBounded, causes::kRefusalsHaveACause,
+         causes::kCostsHaveACause});
     std::vector<std::string> names = SwitchedOff(settings);
     for (const auto table : {invariants::All(), invariants::NodeInvariants(),
                              invariants::SubjectInvariants()}) {
@@ -172,7 +173,9 @@ class ServerBackend final : public Backend {
     const Setup& setup = cluster.setup;
     const SubjectSettings& settings = cluster.settings;
     Setup allowed = DefaultCluster().setup;
-    allowed.nodes = std::clamp<uint64_t>(setup.nodes, 3, 7);
+    const bool has_faults = SettingsOf(cluster).phase == Phase::kFaults;
+    allowed.nodes = std::clamp<uint64_t>(
+        setup.nodes, has_faults ? 1 : kUndisturbedNodesMin, 7);
     allowed.spares = std::min<uint64_t>(setup.spares, 1);
     allowed.jitter_seed = setup.jitter_seed;
     if (setup == allowed && !settings.black_box && settings.without.empty() &&
@@ -180,18 +183,16 @@ class ServerBackend final : public Backend {
       return {};
     return raft::Fail(
         raft::ErrorCode::kBadConfig,
-        "the server simulation needs drive=server, 3 to 7 nodes and at most 1 "
-        "spare, and has no other settings of the core");
+        "the server simulation needs drive=server, 1 to 7 nodes (3 to 7 unless "
+        "phase=faults) and at most 1 spare, and has no other settings of the "
+        "core");
   }
 
   raft::Result<Cluster> DrawFreely(const SubjectSettings& base,
                                    std::span<const std::string> pinned,
                                    Random& random) const override {
     Cluster cluster = {DefaultCluster().setup, base};
-    cluster.setup.nodes = random.Below(4) == 0 ? 5 : 3;
-    cluster.setup.spares = random.Below(2);
-    cluster.setup.jitter_seed = random.Next();
-    DrawOptions(pinned, random, cluster.settings);
+    server_sim::DrawCluster(pinned, random, cluster);
     return cluster;
   }
 };

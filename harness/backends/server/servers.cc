@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -19,12 +20,14 @@ constexpr Micros kLookInterval = 100 * kMillisecond;
 constexpr std::string_view kMainThread = "main";
 
 struct Servers::Running final : raft::Logger {
-  Running(Run& shared, NodeId member, uint64_t seed)
+  Running(Run& shared, Servers& servers, NodeId member, uint64_t seed)
       : run(shared),
         id(member),
-        process(run.tcp, id, seed, [this](const raft::Error& error) {
-          run.events.Panic(id, error.Text());
-        }) {}
+        process(run.tcp, id, seed,
+                [this](const raft::Error& error) {
+                  run.events.Panic(id, error.Text());
+                }),
+        watch(run, servers, id) {}
 
   bool Wants(raft::LogLevel level) const override {
     return level >= raft::LogLevel::kInfo && run.events.takes_notes();
@@ -36,6 +39,7 @@ struct Servers::Running final : raft::Logger {
   Run& run;
   const NodeId id;
   Process process;
+  ProcessWatch watch;
   std::unique_ptr<Program> program;
   // As last noted.
   raft::Term led_term = 0;
@@ -44,6 +48,10 @@ struct Servers::Running final : raft::Logger {
 
 Servers::Servers(Run& run) : run_(run), machines_(run.settings.setup.total()) {
   look_.Set(run.now());
+  for (NodeId id = 1; id <= machines_.size(); ++id) {
+    disk(id).faults().sites().on_strike =
+        std::bind_front(&Servers::StrikeFile, this, id);
+  }
   if (run.settings.phase == Phase::kFaults) return;
   // Tracking each sector of the load would double the CPU time.
   SimFileSystem files;
@@ -62,6 +70,15 @@ Program& Servers::program(NodeId id) {
 
 Threads& Servers::threads(NodeId id) {
   return machines_[id - 1].running->process.threads();
+}
+
+ProcessWatch& Servers::watch(NodeId id) {
+  return machines_[id - 1].running->watch;
+}
+
+// See ResetLatencies.
+bool Servers::HasSlowThread(NodeId id) {
+  return threads(id).LongestRound() > 2 * run_.settings.fsync_ms * kMillisecond;
 }
 
 raft::Glance Servers::GlanceOf(NodeId id) const {
@@ -99,28 +116,83 @@ NodeId Servers::Leader() const {
 bool Servers::Start(NodeId id) {
   if (up(id)) return false;
   Machine& machine = machines_[id - 1];
+  run_.Strike(id);
   if (machine.incarnation++ > 0) {
     run_.events.Reach(Milestone::kRestarted);
     run_.Note(Timeline::Kind::kFault, id, "Member {} restarts.", id);
   }
   machine.running = std::make_unique<Running>(
-      run_, id, run_.Stream(PeerUrl(id), machine.incarnation).Next());
-  Running& running = *machine.running;
-  raft::Result<void> started;
-  {
-    const HeapOwner owner(id, kMainThread);
-    running.program =
-        NewProgram({run_.settings, id, running.process, machine.storage,
-                    messages_, memberships_, running});
-    raft::CatchInto(
-        [&](const raft::Error& error) { started = std::unexpected(error); },
-        [&] { started = running.program->Start(); });
-  }
+      run_, *this, id, run_.Stream(PeerUrl(id), machine.incarnation).Next());
+  machine.failed = false;
+  const raft::Result<void> started = StartProgram(id);
+  if (std::exchange(machine.waits, false)) run_.Strike(id);
   ResetLatencies(id);
-  if (started) return true;
-  run_.events.Panic(id,
-                    fmt::format("cannot start: {}", started.error().Text()));
-  return End(id, Ending::kKill);
+  if (disk(id).damage().power_is_off) {
+    End(id, Ending::kPowerCut);
+  } else if (!started) {
+    EndAfterFailure(id, "cannot start", started.error().Text());
+  }
+  return true;
+}
+
+raft::Result<void> Servers::StartProgram(NodeId id) {
+  Machine& machine = machines_[id - 1];
+  Running& running = *machine.running;
+  running.process.threads().pass_time = [this, &machine,
+                                         end = run_.now() + kElectionBound] {
+    const HeapOwner harness;
+    machine.waits = true;
+    run_.Wait(kLookInterval);
+    return run_.now() < end && !run_.events.violated();
+  };
+  const HeapOwner owner(id, kMainThread);
+  running.program =
+      NewProgram({run_.settings, id, running.process, machine.storage,
+                  messages_, running.watch, running});
+  raft::Result<void> started;
+  raft::CatchInto(
+      [&](const raft::Error& error) { started = std::unexpected(error); },
+      [&] { started = running.program->Start(); });
+  running.process.threads().pass_time = nullptr;
+  return started;
+}
+
+// A process cannot be destroyed within its own call. Until then it has neither
+// a disk nor a network.
+void Servers::StrikeFile(NodeId id, uint64_t site, FileEffect effect) {
+  constexpr std::array kEffects = {"The disk fails", "The disk fills",
+                                   "The power fails"};
+  const Action at = {.key = site};
+  run_.Note(Timeline::Kind::kFault, id, "{} at member {}'s call {} on its {}.",
+            kEffects[std::to_underlying(effect)], id,
+            file_site::kCalls[file_site::kCall(at)],
+            file_site::kFiles[file_site::kFile(at)]);
+  Machine& machine = machines_[id - 1];
+  // A member that is shutting down only loses its last writes.
+  if (effect != FileEffect::kPowerCut || machine.running == nullptr) return;
+  machine.running->process.Disconnect(/*power_cut=*/true);
+  run_.clock.At(run_.now(), [this, id, struck = machine.incarnation] {
+    if (incarnation(id) == struck) End(id, Ending::kPowerCut);
+  });
+}
+
+void Servers::EndAfterFailure(NodeId id, std::string_view what,
+                              std::string_view error) {
+  if (!disk(id).damage().any()) {
+    run_.events.Panic(id, fmt::format("{}: {}", what, error));
+    End(id, Ending::kKill);
+    return;
+  }
+  run_.Note(Timeline::Kind::kObservation, id, "Member {} exits: {}.", id,
+            error);
+  End(id, Ending::kStop);
+  machines_[id - 1].failed = true;
+}
+
+void Servers::RestartFailed() {
+  for (NodeId id = 1; id <= machines_.size(); ++id) {
+    if (machines_[id - 1].failed) Start(id);
+  }
 }
 
 void Servers::ResetLatencies(NodeId id) {
@@ -185,6 +257,7 @@ void Servers::Isolate(NodeId id) {
 }
 
 void Servers::HealLinks() {
+  causes_.NoteFaults();
   run_.Note(Timeline::Kind::kFault, raft::kNone, "All links are healed.");
   for (NodeId from = 1; from <= machines_.size(); ++from) {
     for (NodeId to = 1; to <= machines_.size(); ++to) {
@@ -195,10 +268,22 @@ void Servers::HealLinks() {
   run_.tcp.Resume();
 }
 
+void Servers::EndFaults() {
+  HealLinks();
+  connections_.Disarm();
+  for (NodeId id = 1; id <= machines_.size(); ++id) {
+    disk(id).faults().sites().Clear();
+    disk(id).Heal();
+    if (incarnation(id) > 0) Start(id);
+    if (up(id)) ResetLatencies(id);
+  }
+}
+
 void Servers::LookAtAll() {
   look_.Set(run_.now() + kLookInterval);
   NoteProgress();  // A long action is no hang while its clock advances.
   connections_.Check();
+  causes_.Look(kLookInterval);
   for (NodeId id = 1; id <= machines_.size(); ++id) {
     if (up(id)) LookAt(id);
     if (!run_.events.takes_notes()) continue;
@@ -231,7 +316,7 @@ void Servers::LookAt(NodeId id) {
     return program(id).Look(removed);
   }();
   if (failure)
-    run_.events.Panic(id, "stopped without a disk fault: " + *failure);
+    return EndAfterFailure(id, "stopped without a disk fault", *failure);
   if (!removed) return;
   const std::string_view because = GlanceOf(id).removed
                                        ? "a peer has reported that"

@@ -3,8 +3,10 @@
 
 #include <cstdint>
 #include <memory>
+#include <string_view>
 #include <vector>
 
+#include "harness/backends/server/checks/cause_watch.h"
 #include "harness/backends/server/checks/connection_watch.h"
 #include "harness/backends/server/checks/memberships.h"
 #include "harness/backends/server/checks/message_checks.h"
@@ -21,7 +23,9 @@ class Servers {
   explicit Servers(Run& run);
   ~Servers();
 
-  // These return false if the member is already up, or already down.
+  // These return false if the member is already up, or already down. A lone
+  // voter has started only when it has elected itself, so time may pass.
+  // REQUIRES: no event is running, unless it is End.
   bool Start(NodeId id);
   bool End(NodeId id, Ending ending);
   // Gives the workers their usual latencies. REQUIRES: up(id).
@@ -32,8 +36,15 @@ class Servers {
   void Isolate(NodeId id);
   // Ends all faults of the links.
   void HealLinks();
+  // Also ends or disarms all other faults, and restarts the members that have
+  // ever run. Silent connections stay silent.
+  void EndFaults();
+  // Restarts the members that a fault of their disk has stopped.
+  void RestartFailed();
 
-  bool up(NodeId id) const { return machines_[id - 1].running != nullptr; }
+  bool up(NodeId id) const {
+    return machines_[id - 1].running != nullptr && !machines_[id - 1].waits;
+  }
   // Changes whenever the member starts or ends.
   uint64_t incarnation(NodeId id) const {
     return machines_[id - 1].incarnation;
@@ -42,13 +53,17 @@ class Servers {
   raft::Glance GlanceOf(NodeId id) const;
   // The leader with the highest term, or kNone.
   NodeId Leader() const;
-  // These two require up(id).
+  node_sim::NodeDisk& disk(NodeId id) { return machines_[id - 1].storage.disk; }
+  // These four require up(id).
   Program& program(NodeId id);
   Threads& threads(NodeId id);
+  ProcessWatch& watch(NodeId id);
+  bool HasSlowThread(NodeId id);
 
   // What a soak test compares. REQUIRES: up(id).
   Timeline::Sample ResourcesOf(NodeId id);
 
+  CauseWatch& causes() { return causes_; }
   Memberships& memberships() { return memberships_; }
   MessageChecks& messages() { return messages_; }
   ConnectionWatch& connections() { return connections_; }
@@ -59,8 +74,14 @@ class Servers {
     Storage storage;
     uint64_t incarnation = 0;
     std::unique_ptr<Running> running;
+    bool waits = false;   // Its start lets time pass.
+    bool failed = false;  // A fault of its disk has stopped it.
   };
 
+  raft::Result<void> StartProgram(NodeId id);
+  void StrikeFile(NodeId id, uint64_t site, FileEffect effect);
+  void EndAfterFailure(NodeId id, std::string_view what,
+                       std::string_view error);
   void LookAtAll();
   void LookAt(NodeId id);
   void NoteChanges(NodeId id);
@@ -69,6 +90,7 @@ class Servers {
   Memberships memberships_{run_};
   MessageChecks messages_{run_};
   ConnectionWatch connections_{run_};
+  CauseWatch causes_{run_, *this};
   std::vector<Machine> machines_;
   Alarm look_{run_.clock, [this] { LookAtAll(); }};
 };

@@ -24,13 +24,13 @@ constexpr unsigned kAll = kFaults | kLoad | kSoak;
 // The minimizer moves only towards the first value, so it keeps the premise.
 struct OptionRow {
   std::string_view name;
-  uint64_t Settings::* field = nullptr;
+  uint64_t Settings::*field = nullptr;
   unsigned use = kAll;
   std::vector<uint64_t> values;
   std::string_view help;
   std::vector<uint64_t> undrawn = {};
   uint64_t premise_max = UINT64_MAX;
-  uint64_t one_in = 0;  // Unless it is 0, so few runs have the second value.
+  uint64_t one_in = 0;  // Unless it is 0, so few runs have another value.
 };
 
 // NOLINTNEXTLINE(readability-function-size): a table.
@@ -67,12 +67,13 @@ const std::vector<OptionRow>& OptionRows() {
        {0, 500, 20, 10},
        "Entries between snapshots. 0: by the size of the log, or 20 in a soak "
        "test."},
-      {"requests_per_s",
-       &S::requests_per_s,
-       kFaults,
-       {0, 10, 50},
-       "Background requests.",
-       {500}},
+      // They take most of the CPU time of a run that has them.
+      rare(4, {"requests_per_s",
+               &S::requests_per_s,
+               kFaults,
+               {0, 10, 50},
+               "Background requests.",
+               {500}}),
       {"buffer_bytes",
        &S::buffer_bytes,
        kFaults,
@@ -81,7 +82,7 @@ const std::vector<OptionRow>& OptionRows() {
        "so that the link keeps its rate."},
       {"fragments",
        &S::fragments,
-       kFaults | kSoak,
+       kAll,
        {0, 1},
        "1: a read of a socket may end at any byte."},
       {"leases",
@@ -149,32 +150,32 @@ const std::vector<OptionRow>& OptionRows() {
        "1: a state on disk restores in pieces."},
       {"digests",
        &S::digests,
-       kFaults,
+       kFaults | kLoad,
        {1, 0},
        "0: members send no digests, as with a state machine that has none."},
-      rare(6, {"outbox_bytes",
+      rare(4, {"outbox_bytes",
                &S::outbox_bytes,
                kFaults,
                {0, 3000},
                "`OutboxLimits::bytes_max`."}),
-      rare(6, {"frame_bytes",
+      rare(4, {"frame_bytes",
                &S::frame_bytes,
                kFaults,
                {0, 4096},
                "`PeerOptions::frame_bytes_max`."}),
-      rare(6, {"snapshot_post_bytes",
+      rare(4, {"snapshot_post_bytes",
                &S::snapshot_post_bytes,
                kFaults,
                {0, 3000},
                "`PeerOptions::snapshot_bytes_max`."}),
-      rare(4, {"head_bytes",
-               &S::head_bytes,
-               kFaults,
-               {0, 1024},
-               "`ServerLimits::head_bytes_max`, for clients and peers."}),
+      {"head_bytes",
+       &S::head_bytes,
+       kFaults | kLoad,
+       {0, 1024},
+       "`ServerLimits::head_bytes_max`, for clients and peers."},
       {"linger_ms",
        &S::linger_ms,
-       kFaults,
+       kFaults | kLoad,
        {0, 3000},
        "`ServerLimits::linger` for clients."},
       {"retransmits",
@@ -193,27 +194,61 @@ const std::vector<OptionRow>& OptionRows() {
        kFaults,
        {0, 20, 1000},
        "`PeerTimes::redial`."},
-      rare(4, {"probing_ms",
-               &S::probing_ms,
-               kFaults,
-               {0, 700},
-               "`PeerTimes::probing`."}),
-      rare(3, {"snapshot_response_ms",
-               &S::snapshot_response_ms,
-               kFaults,
-               {0, 12'000},
-               "`PeerTimes::snapshot_answer`."}),
+      {"probing_ms",
+       &S::probing_ms,
+       kFaults | kLoad,
+       {0, 700},
+       "`PeerTimes::probing`."},
+      {"snapshot_response_ms",
+       &S::snapshot_response_ms,
+       kFaults,
+       {0, 12'000},
+       "`PeerTimes::snapshot_answer`."},
       {"sessions_kept",
        &S::sessions_kept,
-       kFaults,
+       kFaults | kLoad,
        {0, 2},
        "The clients whose sessions the store keeps at least."},
       {"redirects",
        &S::redirects,
-       kFaults,
-       {1, 0},
+       kFaults | kLoad,
+       {1, 0, 2, 3},
        "0: members announce no client URL, so a follower passes a membership "
-       "change on to the leader."},
+       "change on to the leader. 2: `--listen 0.0.0.0`. 3: `--advertise`."},
+      rare(8, {"compat",
+               &S::compat,
+               kFaults,
+               {0, 1},
+               "1: `--compat raftexample`. The requests that it lacks and "
+               "`flip_bit` are no-ops."}),
+      rare(4, {"pre_vote",
+               &S::pre_vote,
+               kFaults | kLoad,
+               {1, 0},
+               "0: members campaign without a pre-vote. Under load, `outage` "
+               "is then ignored."}),
+      {"tick_ms",
+       &S::tick_ms,
+       kFaults,
+       {100, 200, 50},
+       "As `--tick`. The election timeout stays 1 s."},
+      {"timeout_ms", &S::timeout_ms, kFaults, {5000, 2000}, "As `--timeout`."},
+      {"batch_delay_ms",
+       &S::batch_delay_ms,
+       kFaults | kLoad,
+       {5, 0, 20},
+       "As `--batch-delay`."},
+      {"cluster_id",
+       &S::cluster_id,
+       kFaults | kLoad,
+       {0, 4096},
+       "As `--cluster-id`. 0: it is derived."},
+      {"small_files",
+       &S::small_files,
+       kFaults,
+       {0, 1},
+       "1: log segments have 16 KiB, and 1,000 bytes of entries stay in "
+       "memory."},
       {"value_bytes",
        &S::value_bytes,
        kSoak,
@@ -258,11 +293,20 @@ std::string HelpOf(const OptionRow& row) {
   return fmt::format("{} Drawn for {}.", row.help, fmt::join(phases, " and "));
 }
 
-// Of 20 runs, 13 have faults, 6 a load and 1 a soak test.
+// The three kinds of runs take about 60%, 30% and 10% of the CPU time.
 std::string_view DrawPhase(Random& random) {
-  const uint64_t draw = random.Below(20);
-  if (draw == 19) return kPhaseNames[random.Below(4) == 0 ? 4 : 3];
-  return kPhaseNames[draw < 13 ? 0 : draw < 15 ? 1 : 2];
+  const uint64_t draw = random.Below(100);
+  if (draw == 0) return kPhaseNames[random.Below(4) == 0 ? 4 : 3];
+  return kPhaseNames[draw <= 4 ? 1 : draw <= 12 ? 2 : 0];
+}
+
+// The CPU time grows with the square of the number.
+uint64_t DrawNodes(bool has_faults, Random& random) {
+  constexpr auto kNodes =
+      std::to_array<uint64_t>({3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5, 1, 1, 2, 2, 2});
+  constexpr size_t kWithQuorumToSpare = 11;
+  if (has_faults && random.Below(64) == 0) return 6 + random.Below(2);
+  return kNodes[random.Below(has_faults ? kNodes.size() : kWithQuorumToSpare)];
 }
 
 }  // namespace
@@ -271,9 +315,10 @@ std::vector<Option> ServerOptions() {
   std::vector<Option> options = {
       {.name = "phase",
        .values = {},
-       .help = "`faults` in 13 runs of 20, a [steady "
-               "load](server-simulation.md#steady-load) in 6, and a [soak "
-               "test](server-simulation.md#soak-tests) in 1."}};
+       .help = "`faults` in 87 runs of 100, a [steady "
+               "load](server-simulation.md#steady-load) in 12, and a [soak "
+               "test](server-simulation.md#soak-tests) in 1. The last two need "
+               "3 voters."}};
   for (const std::string_view name : kPhaseNames)
     options[0].values.push_back({std::string(name)});
   for (const OptionRow& row : OptionRows()) {
@@ -307,16 +352,24 @@ Settings SettingsOf(const Cluster& cluster) {
   return settings;
 }
 
-void DrawOptions(std::span<const std::string> pinned, Random& random,
-                 SubjectSettings& settings) {
+void DrawCluster(std::span<const std::string> pinned, Random& random,
+                 Cluster& cluster) {
   constexpr std::string_view kPrefix = "phase=";
   std::string_view phase = DrawPhase(random);
+  for (uint64_t nodes = 1; nodes < kUndisturbedNodesMin; ++nodes) {
+    if (std::ranges::count(pinned, fmt::format("nodes={}", nodes)) != 0)
+      phase = kPhaseNames[0];
+  }
   for (const std::string_view assignment : pinned) {
     if (assignment.starts_with(kPrefix))
       phase = assignment.substr(kPrefix.size());
   }
+  SubjectSettings& settings = cluster.settings;
   settings.options.emplace_back("phase", phase);
   const bool has_faults = phase == kPhaseNames[0];
+  cluster.setup.nodes = DrawNodes(has_faults, random);
+  cluster.setup.spares = random.Below(cluster.setup.nodes < 3 ? 4 : 2) != 0;
+  cluster.setup.jitter_seed = random.Next();
   const unsigned use = has_faults                  ? kFaults
                        : phase.starts_with("soak") ? kSoak
                                                    : kLoad;
@@ -326,17 +379,18 @@ void DrawOptions(std::span<const std::string> pinned, Random& random,
     fixed = {{"snapshot_every", 10},    {"log_kept", 2},
              {"chunk_bytes", 2000},     {"requests_per_s", 0},
              {"client_connections", 0}, {"quota_bytes", 0},
-             {"frame_bytes", 0}};
+             {"frame_bytes", 0},        {"compat", 0}};
   }
   for (const OptionRow& row : OptionRows()) {
     if ((row.use & use) == 0) continue;
     // Frequent snapshots of a large state would take most of the CPU time.
     const bool is_costly =
         !has_faults && row.field == &Settings::snapshot_every;
+    const size_t count = is_costly ? 2 : row.values.size();
     const uint64_t value =
-        row.one_in != 0
-            ? row.values[random.Below(row.one_in) == 0 ? 1 : 0]
-            : row.values[random.Below(is_costly ? 2 : row.values.size())];
+        row.values[row.one_in == 0                 ? random.Below(count)
+                   : random.Below(row.one_in) == 0 ? 1 + random.Below(count - 1)
+                                                   : 0];
     settings.options.emplace_back(
         row.name,
         std::to_string(fixed.try_emplace(row.name, value).first->second));

@@ -21,6 +21,9 @@ inline constexpr Micros kElectionBound = 80 * kElectionTimeout;
 inline constexpr Micros kSilenceLimit = 5 * kSecond;
 inline constexpr Micros kSnapshotAnswerLimit = 60 * kSecond;
 
+// A steady load and a soak test need a quorum beside a disturbed member.
+inline constexpr uint64_t kUndisturbedNodesMin = 3;
+
 enum class Phase : uint8_t { kFaults, kLoad, kLoadOnDisk, kSoak, kSoakOnDisk };
 
 struct Settings {
@@ -56,6 +59,13 @@ struct Settings {
   uint64_t snapshot_response_ms = 0;
   uint64_t sessions_kept = 0;
   uint64_t redirects = 0;
+  uint64_t compat = 0;
+  uint64_t pre_vote = 0;
+  uint64_t tick_ms = 0;
+  uint64_t timeout_ms = 0;
+  uint64_t batch_delay_ms = 0;
+  uint64_t cluster_id = 0;
+  uint64_t small_files = 0;
 
   // Drawn for the load phases.
   uint64_t write_percent = 0;  // Of the link's rate.
@@ -107,9 +117,10 @@ std::vector<Option> ServerOptions();
 // A missing option has its first value. In a soak test, small limits replace
 // the shipped ones.
 Settings SettingsOf(const Cluster& cluster);
-// Draws the phase, unless `pinned` has it, and then the options of that phase.
-void DrawOptions(std::span<const std::string> pinned, Random& random,
-                 SubjectSettings& settings);
+// Draws the phase, unless `pinned` has it, and then the members and the options
+// of that phase.
+void DrawCluster(std::span<const std::string> pinned, Random& random,
+                 Cluster& cluster);
 // The `name=value` of each option that is outside the load phase's premise.
 std::vector<std::string> OutsidePremise(const Settings& settings);
 

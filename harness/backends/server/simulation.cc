@@ -33,10 +33,10 @@ void Simulation::StartMembers() {
     servers_.Start(id);
     run_.Wait(random.Below(100 * kMillisecond));
   }
-  const auto make = run_.settings.is_load()   ? NewLoadPhase
-                    : run_.settings.is_soak() ? NewSoakPhase
-                                              : NewFaultPhase;
-  phase_ = make(run_, servers_, clients_);
+  phase_ = run_.settings.is_load() ? NewLoadPhase(run_, servers_, clients_)
+           : run_.settings.is_soak()
+               ? NewSoakPhase(run_, servers_, clients_)
+               : NewFaultPhase(run_, servers_, clients_, requests_);
 }
 
 void Simulation::Guarded(const std::function<void()>& work) {
@@ -55,27 +55,52 @@ bool Simulation::Do(const Action& action) {
     if (phase_ == nullptr) StartMembers();
     ++run_.action;
     if (run_.events.violated()) return;
+    servers_.causes().NoteFaults();
     if (action.verb == Verb::kSettle) return CheckLiveness();
-    took_effect = phase_->Do(action);
+    took_effect = DoBesideLoad(action) || phase_->Do(action);
   });
   return took_effect;
 }
 
-bool Simulation::Finish(uint64_t& histories) {
-  if (phase_ != nullptr) Guarded([this] { phase_->Finish(); });
-  return run_.events.violated() || clients_.history().Check(histories);
+// A plain node has no HTTP API.
+bool Simulation::DoBesideLoad(const Action& action) {
+  const NodeId id =
+      action.node != raft::kNone ? action.node : servers_.Leader();
+  return run_.settings.phase == Phase::kLoad && FitsSteadyLoad(action) &&
+         !HasEnded() && id != raft::kNone && id <= run_.settings.setup.nodes &&
+         requests_.Do(id, action);
 }
 
-// Repeats the call until it is served.
+bool Simulation::Finish(uint64_t& histories) {
+  if (phase_ != nullptr) Guarded([this] { phase_->Finish(); });
+  const bool is_decided =
+      run_.events.violated() || clients_.history().Check(histories);
+  run_.events.Report(run_.uncaused);
+  return is_decided;
+}
+
+// Returns `id` unless it was removed. The spare may be the only member left.
+NodeId Simulation::RemainingMember(NodeId id) {
+  for (NodeId next = 1; servers_.memberships().WasRemoved(id) &&
+                        next <= run_.settings.setup.total();
+       ++next)
+    id = next;
+  return id;
+}
+
+// Repeats the call until it is served. A removal may still be on its way.
 bool Simulation::IsServedBy(Micros deadline, const Call& call) {
   const auto reply = std::make_shared<Reply>();
   for (Call next = call; run_.now() <= deadline && !run_.events.violated();
        run_.Wait(200 * kMillisecond)) {
+    servers_.RestartFailed();
+    next.at = RemainingMember(call.at);
     clients_.Send(next, [reply](const Reply& came) { *reply = came; });
     clients_.Drain();
     if (reply->served()) return true;
-    if (reply->status == 507)
-      next = {Call::Kind::kDelete, call.at, kConditionalKey};
+    if (reply->status != 507) continue;
+    next = {run_.settings.compat != 0 ? Call::Kind::kGet : Call::Kind::kDelete,
+            call.at, kConditionalKey};
   }
   // A missing report is the more precise finding.
   run_.events.Report(
@@ -84,25 +109,20 @@ bool Simulation::IsServedBy(Micros deadline, const Call& call) {
   run_.events.Violate("progress", fmt::format("server.no_{}", what),
                       "member {} has served no {} within {} of healing; the "
                       "last one got status {} ({})",
-                      call.at, what, SecondsText(kLivenessBound), reply->status,
-                      reply->text);
+                      RemainingMember(call.at), what,
+                      SecondsText(kLivenessBound), reply->status, reply->text);
   return false;
 }
 
-// Silent connections stay silent.
 void Simulation::CheckLiveness() {
   const Setup& setup = run_.settings.setup;
   const Micros healed = run_.now();
   const Micros deadline = healed + kLivenessBound;
   const auto left = [&] { return deadline - std::min(deadline, run_.now()); };
   run_.Note(Timeline::Kind::kAction, raft::kNone, "The liveness phase begins.");
-  servers_.HealLinks();
-  servers_.connections().Disarm();
-  for (NodeId id = 1; id <= setup.total(); ++id) {
-    if (servers_.incarnation(id) > 0) servers_.Start(id);
-    if (servers_.up(id)) servers_.ResetLatencies(id);
-  }
+  servers_.EndFaults();
   phase_->BeginLiveness();
+  requests_.Stop();
   run_.events.Reach(Milestone::kSettled);
 
   // A write would hide the loss of an earlier one, so the reads come first.
@@ -117,7 +137,8 @@ void Simulation::CheckLiveness() {
     if (!IsServedBy(deadline, {Call::Kind::kPut, id})) return;
     for (NodeId peer = 1; peer <= last; ++peer) {
       if (peer == id || run_.WaitUntil(left(), [&] {
-            return servers_.connections().HasStreams(id, peer);
+            return servers_.connections().HasStreams(id, peer) ||
+                   RemainingMember(id) != id || RemainingMember(peer) != peer;
           }))
         continue;
       return run_.events.Violate(
@@ -134,6 +155,7 @@ void Simulation::CheckLiveness() {
   run_.events.Report(unreported);
   run_.Measure("recovery after healing, ms",
                (run_.now() - healed) / kMillisecond);
+  requests_.Insist();
 }
 
 }  // namespace harness::server_sim

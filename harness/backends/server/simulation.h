@@ -6,6 +6,7 @@
 
 #include "harness/backends/server/actions.h"
 #include "harness/backends/server/clients.h"
+#include "harness/backends/server/requests.h"
 
 namespace harness::server_sim {
 
@@ -28,13 +29,16 @@ class Simulation {
  private:
   void Guarded(const std::function<void()>& work);
   void StartMembers();
+  bool DoBesideLoad(const Action& action);
   void CheckLiveness();
+  NodeId RemainingMember(NodeId id);
   bool IsServedBy(Micros deadline, const Call& call);
 
   invariants::Milestones late_goals_;  // Reached while it is destroyed.
   Run run_;
   Servers servers_{run_};
   Clients clients_{run_, servers_};
+  Requests requests_{run_, servers_, clients_};
   std::unique_ptr<Interpreter> phase_;
 };
 

@@ -136,6 +136,7 @@ class SoakPhase final : public Interpreter {
   }
 
   void ResetConnections() {
+    for (NodeId id = 1; id <= setup_.nodes; ++id) run_.Strike(id);
     for (uint64_t purpose = 0; purpose < kPurposes; ++purpose) {
       for (const Connection& one :
            servers_.connections().Healthy(static_cast<Purpose>(purpose))) {

@@ -1,7 +1,5 @@
 #include "harness/backends/server/steady_load.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 namespace harness::server_sim {
@@ -63,17 +61,11 @@ void SteadyLoad::Send(const Call& call) {
     written_bytes_ += call.bytes + kWriteOverheadBytes;
   }
   clients_.Send(call, [this, call, sent_at = run_.now()](const Reply& reply) {
-    if (reply.served() && call.writes()) {
-      const raft::Index highest =
-          std::max(reply.index, acknowledged_.rbegin()->second);
-      acknowledged_[run_.now()] = highest;
-      served_since_ = std::max(served_since_, sent_at);
-    } else if (!reply.served() && failure_.empty()) {
-      failure_ =
-          fmt::format("the {} sent to member {} at {} got status {} ({})",
-                      call.writes() ? "write" : "read", call.at,
-                      SecondsText(sent_at), reply.status, reply.text);
-    }
+    if (!reply.served() || !call.writes()) return;
+    const raft::Index highest =
+        std::max(reply.index, acknowledged_.rbegin()->second);
+    acknowledged_[run_.now()] = highest;
+    served_since_ = std::max(served_since_, sent_at);
   });
 }
 

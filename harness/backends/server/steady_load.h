@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <string>
 #include <utility>
 #include <vector>
 
@@ -33,9 +32,6 @@ class SteadyLoad {
   // When the latest of the acknowledged writes was sent.
   Micros served_since() const { return served_since_; }
 
-  // Returns and forgets a description of the first request that has failed.
-  std::string TakeFailure() { return std::exchange(failure_, {}); }
-
  private:
   uint64_t ValueBytes() const;
   void Send(const Call& call);
@@ -51,7 +47,6 @@ class SteadyLoad {
   uint64_t writes_ = 0;
   std::map<Micros, raft::Index> acknowledged_ = {{0, 0}};
   Micros served_since_ = 0;
-  std::string failure_;
 };
 
 }  // namespace harness::server_sim

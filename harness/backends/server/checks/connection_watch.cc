@@ -56,6 +56,14 @@ ConnectionWatch::ConnectionWatch(Run& run) : run_(run) {
 void ConnectionWatch::OnRequest(const EndpointPtr& end, std::string_view head,
                                 std::string_view body) {
   const auto known = std::ranges::find(connections_, end, &Connection::dialler);
+  // A late response would pass for that of the new request.
+  if (known != connections_.end() && end->machine != kClientMachine &&
+      end->received == known->received_before) {
+    run_.events.Violate(kConnectionsAreManaged, "unanswered_request",
+                        "{} carries a new request, although the one of {} has "
+                        "had no response",
+                        known->Describe(), SecondsText(known->requested_at));
+  }
   Connection& connection =
       known != connections_.end() ? *known : connections_.emplace_back();
   connection = {end,         PurposeOf(*end, head, body),

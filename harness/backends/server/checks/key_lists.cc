@@ -4,6 +4,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "harness/backends/server/api/key_script.h"
+
 namespace harness::server_sim {
 namespace {
 
@@ -76,7 +78,11 @@ void KeyLists::Check(const Call& call, const Reads& reads, raft::Index index,
                                "the response of member {} to GET {} {}",
                                call.at, TargetOf(call), wrong);
   }
+  bool has_scripts_pairs = false;
   for (const auto& [key, value] : page.pairs) {
+    // A script checks its own pairs, whose sizes the page may not show.
+    has_scripts_pairs |= key.starts_with(kScriptKeyPrefix);
+    if (key.starts_with(kScriptKeyPrefix)) continue;
     const std::optional<uint64_t> written = history_.KeyOf(value);
     if (written && StoredKey(*written) == key) continue;
     return run_.events.Violate(
@@ -93,7 +99,8 @@ void KeyLists::Check(const Call& call, const Reads& reads, raft::Index index,
     history_.OnServed(operation, is_listed ? 200 : 404,
                       is_listed ? pair->second : "");
   }
-  if (call.range == Call::Range::kAll && !page.more) sizes_[index] = page.size;
+  if (call.range == Call::Range::kAll && !page.more && !has_scripts_pairs)
+    sizes_[index] = page.size;
 }
 
 std::optional<StoreSize> KeyLists::SizeAt(raft::Index index) const {

@@ -5,8 +5,6 @@
 #include <algorithm>
 #include <iterator>
 
-#include "raft/cluster/node/applier.h"
-
 namespace harness::server_sim {
 namespace {
 
@@ -34,12 +32,17 @@ void Memberships::HandedOut(const raft::Batch& batch) {
     return;
   const HeapOwner harness;
   const raft::ConfChangeV2& change = batch.change->change;
+  if (!changes_.contains(batch.entries.front().index)) changed_at_ = run_.now();
   changes_.try_emplace(batch.entries.front().index, change.changes.front(),
                        std::string(change.context.view()), batch.members);
 }
 
 const raft::ConfState& Memberships::MembersAt(raft::Index index) const {
   return std::prev(changes_.upper_bound(index))->second.members;
+}
+
+bool Memberships::IsMember(NodeId id) const {
+  return RoleIn(MembersAt(raft::kUnlimited), id) != kNoMember;
 }
 
 bool Memberships::WasRemoved(NodeId id) const {
@@ -50,7 +53,8 @@ bool Memberships::WasRemoved(NodeId id) const {
 }
 
 std::string Memberships::AddressOf(NodeId id, raft::Index index) const {
-  std::string address;
+  // With --compat, the entries of the initial members have no address.
+  std::string address = run_.settings.compat != 0 ? PeerUrl(id) : "";
   for (const auto& [at, made] : changes_) {
     if (at <= index && made.change.node_id == id && !made.address.empty())
       address = made.address;

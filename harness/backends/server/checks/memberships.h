@@ -3,20 +3,18 @@
 #pragma once
 
 #include <map>
-#include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 
 #include "harness/backends/server/call.h"
 #include "harness/backends/server/run.h"
-#include "raft/cluster/node/watcher.h"
+#include "raft/cluster/node/applier.h"
 #include "raft/cluster/state_machine.h"
 
 namespace harness::server_sim {
 
-// It watches all nodes, and learns of a change when one of them applies it.
-class Memberships final : public raft::Watcher {
+// It learns of a change when the first node applies it.
+class Memberships {
  public:
   explicit Memberships(Run& run) : run_(run) {}
 
@@ -29,15 +27,14 @@ class Memberships final : public raft::Watcher {
   // The newest address of a member at `index`; empty if it has none.
   std::string AddressOf(NodeId id, raft::Index index = raft::kUnlimited) const;
 
-  void HandedOut(const raft::Batch& batch) override;
-  void Began(const raft::Storage& /*log*/) override {}
-  void Heard(const raft::Message& /*message*/) override {}
-  void Said(const raft::Message& /*message*/) override {}
-  void Wrote(const raft::SnapshotPtr& /*snapshot*/,
-             std::span<const raft::Entry> /*entries*/,
-             const raft::HardState* /*hard_state*/) override {}
-  void Rested(const raft::Glance& /*glance*/,
-              const raft::ConfState& /*members*/) override {}
+  // By the newest change.
+  bool IsMember(NodeId id) const;
+  const raft::IdList& voters() const {
+    return MembersAt(raft::kUnlimited).voters;
+  }
+  Micros changed_at() const { return changed_at_; }
+
+  void HandedOut(const raft::Batch& batch);
 
  private:
   // Of the changes that were made.
@@ -51,6 +48,7 @@ class Memberships final : public raft::Watcher {
 
   Run& run_;
   std::map<raft::Index, Made> changes_ = {{0, {}}};
+  Micros changed_at_ = 0;
 };
 
 }  // namespace harness::server_sim

@@ -45,8 +45,9 @@ raft::Message WithOwnPayloads(raft::Message message) {
 
 class MessageChecks::Tap final : public raft::PeerTransport, raft::Receiver {
  public:
-  Tap(MessageChecks& checks, NodeId id, raft::PeerTransport& inner)
-      : checks_(checks), id_(id), inner_(inner) {}
+  Tap(MessageChecks& checks, NodeId id, raft::PeerTransport& inner,
+      causes::ProcessObserver& observer)
+      : checks_(checks), id_(id), inner_(inner), observer_(observer) {}
   // A process that has ended reports nothing.
   ~Tap() override {
     for (auto& [ends, channel] : checks_.channels_) {
@@ -64,11 +65,13 @@ class MessageChecks::Tap final : public raft::PeerTransport, raft::Receiver {
     // Digests keep every link in use, which hides a message that is stuck.
     if (raft::DigestIn(message) && checks_.run_.settings.digests == 0) return;
     checks_.OnSend(id_, message);
+    Observe([&] { observer_.Sent(message); });
     inner_.Send(std::move(message));
   }
   raft::Result<void> SetMember(NodeId id, std::string_view address) override {
     checks_.channels_[{id_, id}].is_member = true;
     checks_.channels_[{id_, id}].was_removed = false;
+    checks_.run_.NoteLink(id_, id, causes::PeerFact::kLinkHasFault);
     return inner_.SetMember(id, address);
   }
   void RemoveMember(NodeId id) override {
@@ -87,7 +90,15 @@ class MessageChecks::Tap final : public raft::PeerTransport, raft::Receiver {
   bool CanDial(NodeId id) const override { return inner_.CanDial(id); }
 
  private:
+  template <typename Call>
+  void Observe(const Call& call) {
+    const HeapOwner harness;
+    checks_.run_.facts();
+    call();
+  }
+
   raft::Result<void> Deliver(raft::Message&& message) override {
+    Observe([&] { observer_.Delivered(message); });
     Channel* const channel = checks_.OnDeliver(id_, message);
     const bool is_snapshot = message.type == MessageType::kSnap;
     raft::Result<void> taken = node_->Deliver(std::move(message));
@@ -100,6 +111,7 @@ class MessageChecks::Tap final : public raft::PeerTransport, raft::Receiver {
   }
   void SnapshotEnded(NodeId id, bool arrived) override {
     checks_.OnSnapshotEnded(id_, id, arrived);
+    if (!arrived) Observe([&] { observer_.SnapshotWasLost(id); });
     node_->SnapshotEnded(id, arrived);
   }
   void Removed() override { node_->Removed(); }
@@ -107,12 +119,13 @@ class MessageChecks::Tap final : public raft::PeerTransport, raft::Receiver {
   MessageChecks& checks_;
   const NodeId id_;
   raft::PeerTransport& inner_;
+  causes::ProcessObserver& observer_;
   raft::Receiver* node_ = nullptr;
 };
 
 std::unique_ptr<raft::PeerTransport> MessageChecks::Watch(
-    NodeId id, raft::PeerTransport& inner) {
-  return std::make_unique<Tap>(*this, id, inner);
+    NodeId id, raft::PeerTransport& inner, causes::ProcessObserver& observer) {
+  return std::make_unique<Tap>(*this, id, inner, observer);
 }
 
 MessageChecks::Lane MessageChecks::LaneOf(const raft::Message& message) {
@@ -185,6 +198,14 @@ void MessageChecks::OnUnreachable(NodeId from, NodeId to) {
   const HeapOwner harness;
   Channel& channel = channels_[{from, to}];
   channel.reported = sent_;
+  // The backlogs cannot prove that there was room, because they forget the
+  // messages that still wait after a report.
+  run_.NoteLink(from, to, causes::PeerFact::kOutboxIsSmall, LimitsOutbox());
+  run_.NoteLink(from, to, causes::PeerFact::kLinkIsBusy, LimitsOutbox());
+  run_.Demand(causes::Cost::kLostMessage,
+              {run_.facts(), from, run_.Ago(kElectionTimeout), to},
+              "the transport of member {} reports member {} as unreachable",
+              from, to);
   for (const auto& [lane, backlog] : std::exchange(channel.backlogs, {})) {
     if (Overflows(backlog)) run_.events.Reach(Milestone::kOutboxFull);
   }

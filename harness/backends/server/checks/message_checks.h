@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/backends/causes/process_observer.h"
 #include "harness/backends/server/run.h"
 #include "raft/transport/peer_transport.h"
 #include "raft/types.h"
@@ -20,9 +21,11 @@ class MessageChecks {
   explicit MessageChecks(Run& run) : run_(run) {}
 
   // Returns a transport for node `id` that passes all calls on to `inner`, and
-  // shows them to this object. It does not use `inner` when it is destroyed.
+  // shows them to this object and to `observer`, which outlives it. It does not
+  // use `inner` when it is destroyed.
   std::unique_ptr<raft::PeerTransport> Watch(NodeId id,
-                                             raft::PeerTransport& inner);
+                                             raft::PeerTransport& inner,
+                                             causes::ProcessObserver& observer);
 
   // Returns a violation if a message from before `time` has neither arrived nor
   // been reported as lost, or if a snapshot has no outcome.
@@ -31,6 +34,10 @@ class MessageChecks {
   // True if node `from` has last called RemoveMember for `id`.
   bool WasRemoved(NodeId from, NodeId id) {
     return channels_[{from, id}].was_removed;
+  }
+  // The same for SetMember.
+  bool IsMember(NodeId from, NodeId id) {
+    return channels_[{from, id}].is_member;
   }
   // Of the messages so far, without pre-votes.
   raft::Term highest_term() const { return highest_term_; }

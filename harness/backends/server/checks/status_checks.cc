@@ -135,9 +135,12 @@ void CheckMetrics(Run& run, const Observed& member, std::string_view body) {
                         member.after.divergence.digests_compared);
   for (const char* const never :
        {"raftproof_refilling", "raftproof_diverged_peers",
-        "raftproof_impossible_messages_total", "raftproof_disk_space_low"}) {
+        "raftproof_impossible_messages_total"}) {
     numbers.Expect(never, 0);
   }
+  numbers.ExpectBetween(
+      "raftproof_disk_space_low", 0,
+      run.facts().HeldSince(1, member.at, causes::Fact::kDiskIsLimited));
   numbers.Expect("etcd_server_quota_backend_bytes", run.settings.quota());
   numbers.ExpectSize("etcd_debugging_mvcc_keys_total",
                      "etcd_mvcc_db_total_size_in_use_in_bytes");

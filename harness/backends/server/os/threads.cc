@@ -55,10 +55,15 @@ bool Threads::RunEarliest() {
 // `done` may itself run the workers, so one idle turn proves nothing.
 void Threads::RunUntil(const std::function<bool()>& done) {
   constexpr int kIdleTurnsMax = 1000;
+  constexpr int kIdleTurnsPerPause = 10;
+  // A wait within this one is for a worker.
+  std::function<bool()> pass = std::exchange(pass_time, nullptr);
   for (int idle = 0; !done(); idle = RunEarliest() ? 0 : idle + 1) {
+    if (idle == kIdleTurnsPerPause && pass != nullptr && pass()) idle = 0;
     RAFT_CHECK(idle < kIdleTurnsMax,
                "a thread waits for a result, but no worker has a task");
   }
+  pass_time = std::move(pass);
 }
 
 void Threads::Drain() {
@@ -71,6 +76,16 @@ void Threads::SetLatency(std::string_view name, Micros latency) {
     if (queue->name_ == name)
       queue->latency_ = std::max(latency, Queue::kWakeUpLatency);
   }
+}
+
+Micros Threads::LongestRound() const {
+  Micros longest = 0;
+  for (const Queue* const queue : queues_) {
+    const Micros due = queue->round_.due();
+    const Micros left = due == kNever ? 0 : due - std::min(due, clock_.now());
+    longest = std::max({longest, queue->latency_, left});
+  }
+  return longest;
 }
 
 Threads::Queue::Queue(Threads& threads, std::string_view name,

@@ -42,12 +42,18 @@ class Threads final : public raft::Executor {
     return std::chrono::microseconds(clock_.now());
   }
   uint64_t Random() override { return random_.Next(); }
-  // Time stands still meanwhile. Panics if no worker can make `done` true.
+  // Time stands still meanwhile, unless `pass_time` is set. Panics if no worker
+  // can make `done` true.
   void RunUntil(const std::function<bool()>& done) override;
+  // Lets time pass while the main thread waits for a timer. Returns false once
+  // it has waited for too long. Set it only outside of events.
+  std::function<bool()> pass_time;
 
   // Each later round of the worker `name` takes between half of `latency` and
   // all of it.
   void SetLatency(std::string_view name, Micros latency);
+  // The highest latency, or the time until a round that is due later still.
+  Micros LongestRound() const;
   // Runs workers until none has a task.
   void Drain();
   // Each timer of the process holds a copy while it exists.
