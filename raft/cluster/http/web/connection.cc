@@ -183,7 +183,10 @@ void Connection::HasRead(const Result<std::string_view>& bytes) {
 
 // Does what can be done with what has come.
 void Connection::GoOn() {
-  if (shed_ && parser_.has_head()) return RefuseAndClose(Overloaded());
+  if (shed_ && parser_.has_head()) {
+    head_only_ = parser_.message().method == "HEAD";
+    return RefuseAndClose(Overloaded());
+  }
   if (parser_.has_head() && !head_taken_ && !TakeHead()) return;
   if (head_taken_ && !BodyFits()) return Refuse(TooLong(body_bytes_max_));
   Hold(head_taken_ ? parser_.body().size() : 0, /*of_request=*/true);
