@@ -2,12 +2,12 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "harness/action/host.h"
-#include "harness/action/named/file_sites.h"
 #include "harness/action/timeline.h"
 #include "harness/action/workload_counts.h"
 #include "raft/transport/node_messages.h"
@@ -37,6 +37,14 @@ struct ChunkCounts {
   uint64_t stored = 0;        // By any follower, each after the previous one.
   uint64_t per_snapshot = 0;  // Of the largest one that was sent.
 };
+
+// Of one file site (named/file_sites.h).
+struct SiteCounts {
+  uint64_t calls = 0;
+  uint64_t struck = 0;  // By a fault that was aimed at the site.
+};
+// By site. Only sites with calls are listed.
+using FileSiteCounts = std::map<uint64_t, SiteCounts>;
 
 // What a user's state machine has returned in one run.
 struct ReturnedResults {

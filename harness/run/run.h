@@ -14,7 +14,7 @@
 #include "harness/action/apply.h"
 #include "harness/action/backend/backend.h"
 #include "harness/action/backend/cluster.h"
-#include "harness/action/named/file_sites.h"
+#include "harness/action/host_parts.h"
 #include "harness/run/guide/recipe.h"
 #include "harness/strategy/shape.h"
 #include "harness/strategy/strategy.h"
@@ -49,6 +49,7 @@ struct RunSpec {
   std::shared_ptr<const RunRecipe> parent;
   // Its search begins with runs of calls alone, if the backend has them.
   bool calls_first = true;
+  bool no_node = false;      // Its search gives no seed to the threaded node.
   SubjectSettings settings;  // Without the name and the options.
   // If set, the run has the cluster of this trace and begins with its actions.
   std::shared_ptr<const Trace> from;

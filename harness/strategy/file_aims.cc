@@ -18,8 +18,8 @@ Action DrawFileFault(uint64_t site, raft::NodeId node, Random& random) {
   return {.verb = Verb::kFail,
           .node = node,
           .nth = skipped,
-          .key = site,
-          .option = FailOption(NodeFault::kFileFault, effect)};
+          .key = site + (effect * node_fault::kEffect.stride),
+          .option = FailOption(NodeFault::kFileFault, 0)};
 }
 
 }  // namespace

@@ -6,7 +6,6 @@
 
 #include <array>
 #include <cstdint>
-#include <map>
 #include <string_view>
 #include <utility>
 
@@ -50,7 +49,7 @@ static_assert(kCalls.size() ==
               std::to_underlying(FileCall::kSyncDirectory) + 1);
 static_assert(kFiles.size() == std::to_underlying(FileKind::kOther) + 1);
 
-// The number of a site is the `key` of its fault.
+// The number of a site is the lowest part of the `key` of its fault.
 inline constexpr Parameter kCall = {"call", &Action::key, 1, kCalls.size(),
                                     0,      kCalls};
 inline constexpr Parameter kFile = {
@@ -70,12 +69,5 @@ constexpr uint64_t FileSite(FileCall call, FileKind file, uint64_t thread) {
          (std::to_underlying(file) * file_site::kFile.stride) +
          (thread * file_site::kThread.stride);
 }
-
-struct SiteCounts {
-  uint64_t calls = 0;
-  uint64_t struck = 0;  // By a fault that was aimed at the site.
-};
-// By site. Only sites with calls are listed.
-using FileSiteCounts = std::map<uint64_t, SiteCounts>;
 
 }  // namespace harness

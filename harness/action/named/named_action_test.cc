@@ -66,7 +66,10 @@ TEST(NamedAction, TheNumbersOfStoredTracesKeepTheirMeaning) {
        "apply_error node=2 unused=option:80"},
       {NodeFaults(), "fail node=2 key=1 option=171",
        "file_error node=2 call=truncate nth=2"},
-      {NodeFaults(), "fail node=2 option=140", "fail node=2 option=140"},
+      {NodeFaults(), "fail node=2 nth=1 key=1465 option=140",
+       "file_fault node=2 call=rename file=segment thread=append nth=2 "
+       "effect=disk_fills"},
+      {NodeFaults(), "fail node=2 option=141", "fail node=2 option=141"},
       {FaultPhaseActions(), "fail node=1 peer=2 index=1400 key=1",
        "reset_connection node=1 peer=2 stream=appends after_bytes=1400 "
        "end=dialling"},

@@ -123,8 +123,8 @@ inline constexpr Parameter kCall = {.name = "call",
                                     .choices = kFileCallNames};
 inline constexpr Parameter kNthCall = {"nth", &Action::key, 1, 0, 1};
 inline constexpr Parameter kEffect = {.name = "effect",
-                                      .field = &Action::option,
-                                      .stride = kNodeFaults,
+                                      .field = &Action::key,
+                                      .stride = kFileSites,
                                       .count = kEffects.size(),
                                       .choices = kEffects};
 inline constexpr Parameter kNthAtSite = {"nth", &Action::nth, 1, 0, 1};

@@ -113,7 +113,6 @@ bool NodeHost::Inject(const Action& action) {
 }
 
 bool NodeHost::AimAtSite(const Action& action) {
-  if (NodeFaults().Find(action) == nullptr) return false;
   const auto effect = static_cast<FileEffect>(node_fault::kEffect(action));
   const uint64_t site = action.key % kFileSites;
   disk_.faults().sites().Aim(site, node_fault::kNthAtSite(action), effect);

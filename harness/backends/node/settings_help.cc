@@ -93,8 +93,8 @@ constexpr auto kHelp = std::to_array<Help>({
      "[interrupts](node-simulation.md#preemption) a thread's round by another "
      "thread."},
     {"other_calls",
-     "1, in 3 runs of 4: half of the reads become local reads, captures, status "
-     "queries and blocking calls."},
+     "1, in 3 runs of 4: half of the reads become local reads, captures, "
+     "status queries and blocking calls."},
     {"manual_ticks",
      "1, in 1 run of 6: the node has no timer, and the application calls "
      "`Node::Tick`."},

@@ -6,16 +6,13 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
-#include <string_view>
 #include <vector>
 
+#include "harness/action/host_parts.h"
 #include "harness/action/named/file_sites.h"
 #include "harness/action/named/node_faults.h"
 
 namespace harness::node_sim {
-
-// For a file or directory of a DiskLog. `name` has no directory.
-FileKind KindOfFile(std::string_view name);
 
 // The counts and faults outlast a process.
 class SiteFaults {

@@ -72,16 +72,15 @@ Runner RunnerOfTheNode() {
 std::set<std::string_view> DrawnNames(const std::vector<std::string>& pinned,
                                       uint64_t runs) {
   Runner runner = RunnerOfTheNode();
+  RunSpec spec;
+  spec.shortens = spec.keeps_actions = true;
+  spec.strategy = kLively;
+  spec.pinned = pinned;
   std::set<std::string_view> names;
   for (uint64_t seed = 1;
        seed <= runs && names.size() < NodeFaults().rows.size(); ++seed) {
-    const RunResult run = runner
-                              .Run({.seed = seed,
-                                    .steps = 1000,
-                                    .strategy = std::string(kLively),
-                                    .pinned = pinned,
-                                    .keeps_actions = true})
-                              .value();
+    spec.seed = seed;
+    const RunResult run = runner.Run(spec).value();
     EXPECT_FALSE(run.violation.has_value()) << seed;
     for (const Action& action : run.actions) {
       if (const NamedAction* row = NodeFaults().Find(action))
@@ -113,11 +112,10 @@ TEST(NodeStrategies, AGuidedSearchStrikesRareFileSitesAndItsRunsRepeat) {
   Guide guide;
   FileSiteCounts sites;
   for (uint64_t seed = 1; seed <= 250; ++seed) {
-    RunSpec spec = {.seed = seed,
-                    .steps = 1000,
-                    .keeps_actions = true,
-                    .guided = true,
-                    .parent = guide.Select(seed)};
+    RunSpec spec;
+    spec.seed = seed;
+    spec.shortens = spec.keeps_actions = spec.guided = true;
+    spec.parent = guide.Select(seed);
     const RunResult run = runner.Run(spec).value();
     guide.Add(run);
     for (const auto& [site, counts] : run.file_sites) {
