@@ -7,11 +7,10 @@ from harness.campaign.engines import targets
 from harness.campaign.engines.engine import Engine
 
 STRATEGIES, CLUSTER_FUZZERS, OTHER_FUZZERS = "strategies", "cluster fuzzers", "other fuzzers"
-# The selected engines of a group divide its weight. `mixed` spends about 30% of
-# its time on the node, so the core and the node get about the same.
+# The selected engines of a group divide its weight.
 WEIGHTS = {
-    "mixed": 55,
-    "node": 20,
+    "mixed": 40,
+    "node": 35,
     "server": 20,
     "explore": 3,
     "rapidcheck": 2,
@@ -19,7 +18,7 @@ WEIGHTS = {
     "harness_properties": 2,
     CLUSTER_FUZZERS: 10,
     OTHER_FUZZERS: 10,
-    "guided": 55,
+    "guided": 40,
     STRATEGIES: 20,
 }
 FIRST_TURNS = 0.25  # Every engine is due within this part of a campaign.

@@ -23,6 +23,7 @@ std::string ReproduceCommand(const RunSpec& run,
                            run.from->actions.size());
   }
   if (!run.calls_first) command += " --no-calls-first";
+  if (run.no_node) command += " --no-node";
   if (run.guided) command += " --guided";
   if (run.parent) command += " --vary " + ShellWord(ToText(*run.parent));
   if (run.looks) command += " --discovery";

@@ -352,6 +352,10 @@ void AddRunCommand(CLI::App& app, int& exit_code,
                      backends.adapter ? "; 500 with --subject" : ""))
       ->capture_default_str()
       ->transform(Count(100000000));
+  if (backends.standard && backends.by_drive.contains(Drive::kNode)) {
+    run->add_flag("--no-node", spec.first.no_node,
+                  "give the core also the seeds that test the threaded node");
+  }
   run->add_option("--jobs", spec.jobs, "number of threads")
       ->capture_default_str()
       ->check(CLI::Range(uint64_t{1}, uint64_t{256}));

@@ -106,7 +106,7 @@ raft::Result<const Backend*> PrepareBackends(BackendFlags& flags,
   if (run.from) open = flags.Select(run.from->setup, {}, &abort_requested);
   spec.backends.usual = Reusing(*backend, std::move(open));
   if (run.pinned.empty() && run.strategy.empty() && !run.guided &&
-      !run.parent && !run.from) {
+      !run.parent && !run.from && !run.no_node) {
     spec.backends.occasional = flags.occasional();
     spec.backends.one_in = kNodeSeedsOneIn;
     spec.backends.remainder = kNodeSeedsOneIn - 1;

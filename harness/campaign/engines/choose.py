@@ -11,9 +11,11 @@ from harness.campaign.engines.properties import RAPIDCHECK, why_not_rapidcheck
 from harness.campaign.engines.shared_options import only_for_run
 from harness.campaign.engines.strategies import (
     MIXED,
+    NO_NODE,
     NODE,
     SERVER,
     SERVER_DRIVES,
+    Strategy,
     backend_for,
     drive_of,
     why_not_the_node,
@@ -106,6 +108,10 @@ def usual_names(rows: table.Table, context: table.Context, is_long: bool, say: S
 
 def made(rows: table.Table, names: Iterable[str], context: table.Context, as_default: bool) -> list[Engine]:
     engines = [rows[name].make(context) for name in names]
+    if NODE in (engine.name for engine in engines):  # Each backend then has its own coverage goals.
+        for engine in engines:
+            if isinstance(engine, Strategy) and engine.draws_its_backend():
+                engine.options.append(NO_NODE)
     for engine in engines if as_default else ():
         engine.runs_max = DEFAULT_RUNS.get(engine.name, 0)
     return engines

@@ -21,7 +21,8 @@ DRIVE = re.compile(r"(?:--set=)?drive=(.*)")
 NODE_DRIVES = ("node", "5")
 SERVER_DRIVES = ("server", "6")
 # Without these options, `run` gives some of its seeds to the node.
-ONE_BACKEND = ("--set", "--nodes", "--strategy", "--guided", "--vary", "--from")
+NO_NODE = "--no-node"
+ONE_BACKEND = (NO_NODE, "--set", "--nodes", "--strategy", "--guided", "--vary", "--from")
 
 
 def strategies_of(program):
