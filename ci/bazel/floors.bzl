@@ -111,7 +111,7 @@ ROOMS = {
     "harness/raftproof": _TESTED + ["harness/backends/node", "harness/backends/subject", "harness/node_sim", "harness/view", "harness/flags/launcher", "harness/raftproof_tools"],
 }
 
-BACKEND_USERS = ["harness/print_settings", "harness/raftproof", "harness/raftproof_server", "harness/backends/server", "harness/node_sim", "harness/conformance", "harness/wal/member", "harness/scenario", "harness/subject"]
+BACKEND_USERS = ["harness/print_settings", "harness/raftproof", "harness/raftproof_server", "harness/backends/node", "harness/backends/server", "harness/node_sim", "harness/conformance", "harness/wal/member", "harness/scenario", "harness/subject"]
 
 # A header that only some files may name, although the floors would allow more:
 # the beginnings of those files' paths. Tests and benches may name it anywhere
@@ -132,6 +132,7 @@ SEALED = {
 # Includes that may close a cycle; any other cycle is an error. A header and the
 # source of the same name count as one file.
 MUTUAL = {
+    "harness/backends/server/checks/cause_watch": ["servers"],
     "harness/backends/subject/subject_backend": ["doer", "node_memo"],
     "harness/view/frames": ["cause", "deferred_work", "flights", "folding", "shown_calls", "shown_entries", "shown_node", "stall", "subject_words"],
     "harness/view/words": ["subject_words"],

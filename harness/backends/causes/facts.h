@@ -38,17 +38,17 @@ enum class Fact : uint8_t {
   kSendsSnapshot,
   kReceivesSnapshot,
   kReceiptWasLate,
-  kKeepsAPromise,   // Of a lease, from before its start.
-  kOutranAPeer,     // Its term has made a leader or a candidate fail.
-  kIsStalled,       // It was not idle for 3 election timeouts.
-  kWasSlowLately,   // Not for 1, or it has stepped down, within the last 10.
+  kKeepsAPromise,  // Of a lease, from before its start.
+  kOutranAPeer,    // Its term has made a leader or a candidate fail.
+  kIsStalled,      // It was not idle for 3 election timeouts.
+  kWasSlowLately,  // Not for 1, or it has stepped down, within the last 10.
   // The backends note the rest, as far as they can occur in them.
-  kFaultStruck,  // Or it has started.
+  kFaultStruck,    // Or it has started.
   kHasSlowThread,  // Or a full disk.
   kLacksPreVote,
   kHasOtherVoters,  // Than the leader.
-  kIsCatchingUp,   // After a disturbance.
-  kCallsAtLimit,   // Or the connections or the bytes of its clients.
+  kIsCatchingUp,    // After a disturbance.
+  kCallsAtLimit,    // Or the connections or the bytes of its clients.
   kClientsAreBusy,  // They transfer many bytes.
   kIsRefilling,
   kDiskIsLimited,  // Or it was so recently that the node need not know better.

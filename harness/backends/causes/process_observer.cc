@@ -103,9 +103,7 @@ void ProcessObserver::Observe() {
 void ProcessObserver::ObserveLeader() {
   const auto& members = core().tracker().progress();
   std::erase_if(followers_, [&](const auto& one) {
-    if (members.Find(one.first) != nullptr) return false;
-    facts_.Note(node_, one.first, PeerFact::kMissedASnapshot);
-    return true;
+    return members.Find(one.first) == nullptr;
   });
   for (const auto& [id, progress] : members) {
     if (id != node_) followers_.try_emplace(id, Follower{ticks_, {}});
@@ -125,18 +123,18 @@ void ProcessObserver::ObserveLeader() {
       fmt::format("leader {} begins a transfer to node {}", node_, to)));
 }
 
-// A member that has rejected entries may have lost some that it acknowledged.
 void ProcessObserver::CheckCompaction(raft::Index before) {
   for (const auto& [id, follower] : followers_) {
     const raft::Index next =
         std::max(follower.acknowledged, shipments_[id].index) + 1;
-    if (follower.has_rejected || next < before || next >= first_) continue;
+    if (follower.is_in_doubt || next < before || next >= first_) continue;
     const Evidence evidence = Now(id);
     Note(Fact::kKeptLogAtLimit,
          limits_log_bytes_ || driver_->applied() + 1 - first_ >= log_kept_max_);
     facts_.Note(node_, id, PeerFact::kIsSilent,
-                !follower.heard_tick || ticks_ + 1 >= *follower.heard_tick +
-                                            (kSilenceTimeouts * timeout()));
+                !follower.heard_tick ||
+                    ticks_ + 1 >=
+                        *follower.heard_tick + (kSilenceTimeouts * timeout()));
     if (HasCause(Cost::kDroppedEntries, evidence)) continue;
     report_(WithoutCause(
         Cost::kDroppedEntries,
@@ -171,14 +169,14 @@ void ProcessObserver::Heard(const raft::Message& message) {
   follower.heard_tick = ticks_;
   if (type != MessageType::kAppResp) return;
   // A leader cannot tell a delayed response from one to its snapshot.
+  const raft::Index shipped = std::max(shipments_[message.from].index, first_);
   facts_.Note(node_, message.from, PeerFact::kMissedASnapshot,
-              message.reject || message.index < shipments_[message.from].index);
+              message.reject || message.index < shipped);
   if (message.reject) {
-    follower.has_rejected = true;
-    follower.acknowledged_at_rest = 0;
+    follower.Doubt();
   } else if (message.index > follower.acknowledged) {
     follower.acknowledged = message.index;
-    follower.has_rejected = false;
+    follower.is_in_doubt = false;
   }
 }
 
@@ -192,8 +190,8 @@ void ProcessObserver::CheckSnapshot(const raft::Message& message) {
   const raft::NodeId to = message.to;
   const raft::Index index = message.snapshot->index;
   Evidence evidence = Now(to);
-  const Shipment last = std::exchange(
-      shipments_[to], {message.term, index, ticks_, evidence.since});
+  const Shipment last =
+      std::exchange(shipments_[to], {message.term, index, ticks_, kept_up_at_});
   const auto follower = followers_.find(to);
   if (follower == followers_.end() || message.term != core().term()) return;
   const raft::Index acknowledged = follower->second.acknowledged_at_rest;
@@ -225,19 +223,26 @@ void ProcessObserver::Wrote(const raft::SnapshotPtr& snapshot) {
   Note(Fact::kMembershipChanged, snapshot != nullptr);
 }
 
+// One change may remove a member and add it again.
 void ProcessObserver::HandedOut(const raft::Batch& batch) {
-  Note(Fact::kMembershipChanged, batch.change.has_value());
+  if (!batch.change) return;
+  Note(Fact::kMembershipChanged);
+  for (auto& [id, follower] : followers_) {
+    follower.Doubt();
+    facts_.Note(node_, id, PeerFact::kMissedASnapshot);
+  }
 }
 
 void ProcessObserver::Rested(bool keeps_up) {
   if (driver_ == nullptr || driver_->halted()) return;
   for (auto& [id, follower] : followers_) {
-    if (!follower.has_rejected)
+    if (!follower.is_in_doubt)
       follower.acknowledged_at_rest = follower.acknowledged;
   }
   role_ == raft::Role::kLeader ? CheckHeartbeats() : CheckWaitForLeader();
   if (!keeps_up) return;
   kept_up_tick_ = ticks_;
+  kept_up_at_ = facts_.Advance();
   // A snapshot that the core has accepted is committed, and stays until it is
   // applied.
   for (auto& [index, arrival] : arrivals_) {

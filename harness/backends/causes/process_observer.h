@@ -1,5 +1,5 @@
-// ProcessObserver: notes the facts of one process of a node, and demands a cause
-// for each cost that this process alone shows.
+// ProcessObserver: notes the facts of one process of a node, and demands a
+// cause for each cost that this process alone shows.
 #pragma once
 
 #include <cstdint>
@@ -65,14 +65,19 @@ class ProcessObserver {
     std::optional<uint64_t> heard_tick;
     raft::Index acknowledged = 0;
     raft::Index acknowledged_at_rest = 0;  // When the last round ended.
-    bool has_rejected = false;             // Since it acknowledged that index.
+    bool is_in_doubt = false;              // Since it acknowledged that index.
+    // The member may have lost entries, or the leader may have forgotten them.
+    void Doubt() {
+      is_in_doubt = true;
+      acknowledged_at_rest = 0;
+    }
   };
   // The last snapshot for a peer, in any term.
   struct Shipment {
     raft::Term term = 0;
     raft::Index index = 0;
     uint64_t tick = 0;
-    Facts::Time time = 0;
+    Facts::Time time = 0;   // All earlier reports had reached the core.
     bool was_sent = false;  // The transport has got it, or a chunk of it.
     bool has_chunks = false;
   };
@@ -106,6 +111,7 @@ class ProcessObserver {
 
   uint64_t ticks_ = 0;
   uint64_t kept_up_tick_ = 0;
+  Facts::Time kept_up_at_ = started_;
   uint64_t slow_until_tick_ = 0;
   std::optional<uint64_t> sending_tick_;  // The last in a chunked transfer.
   std::optional<raft::Term> outran_in_;

@@ -69,7 +69,7 @@ struct Request {
   bool is_unsafe = false;   // A member that it needs may not be ready.
   bool is_overdue = false;  // Its deadline has passed.
   bool met_calls_max = false;
-  bool may_lack_space = false;   // NodeOptions::admit sees it.
+  bool may_lack_space = false;  // NodeOptions::admit sees it.
   bool may_exceed_quota = false;
   bool may_lose_result = false;  // For `result_bytes_max`.
   bool may_lose_session = false;

@@ -35,9 +35,10 @@ void FactObserver::Observe() {
     facts.Note(node_, Fact::kIsRefilling,
                core().log().TermAt(applied).value_or(0) <= forgotten);
   }
-  facts.Note(node_, Fact::kHasUnreadyPeer,
-             core().role() == raft::Role::kLeader && MayHoldAChange() &&
-                 changes_.HasUnreadyPeer(core(), core().config().election_tick));
+  facts.Note(
+      node_, Fact::kHasUnreadyPeer,
+      core().role() == raft::Role::kLeader && MayHoldAChange() &&
+          changes_.HasUnreadyPeer(core(), core().config().election_tick));
 }
 
 void FactObserver::CountTick() {

@@ -55,23 +55,23 @@ bool MayBeUnsafe(const FailedCall& failed) {
 causes::Evidence EvidenceOf(const FailedCall& failed) {
   const SentCall& call = failed.call;
   const Settings& settings = failed.run.settings;
-  return {.facts = failed.run.facts,
-          .node = failed.node,
-          .since = call.began_at,
-          .peer = call.leader,
-          .request = {
-              .kind = call.kind,
-              .is_checked_change =
-                  call.kind == CallKind::kChange && settings.ChecksChanges(),
-              .leaves_joint = call.change.changes.empty(),
-              .is_invalid = IsInvalid(failed),
-              .is_unsafe = MayBeUnsafe(failed),
-              .is_overdue = HasWaited(failed, call.deadline_ticks),
-              .met_calls_max = call.met_calls_max,
-              .may_lack_space =
-                  call.kind == CallKind::kCommand && settings.admit != 0,
-              .may_lose_result = settings.result_bytes_max != kAnyResults,
-              .may_have_stopped = failed.may_have_stopped}};
+  return {
+      .facts = failed.run.facts,
+      .node = failed.node,
+      .since = call.began_at,
+      .peer = call.leader,
+      .request = {.kind = call.kind,
+                  .is_checked_change = call.kind == CallKind::kChange &&
+                                       settings.ChecksChanges(),
+                  .leaves_joint = call.change.changes.empty(),
+                  .is_invalid = IsInvalid(failed),
+                  .is_unsafe = MayBeUnsafe(failed),
+                  .is_overdue = HasWaited(failed, call.deadline_ticks),
+                  .met_calls_max = call.met_calls_max,
+                  .may_lack_space =
+                      call.kind == CallKind::kCommand && settings.admit != 0,
+                  .may_lose_result = settings.result_bytes_max != kAnyResults,
+                  .may_have_stopped = failed.may_have_stopped}};
 }
 
 bool IsUndisturbedTimeout(const FailedCall& failed) {

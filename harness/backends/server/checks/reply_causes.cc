@@ -15,6 +15,14 @@ using causes::Cost;
 using causes::Evidence;
 using causes::Fact;
 
+// The first tick of a deadline may come at once, and a tick late. A plain node
+// has 50 ticks of the default length.
+Micros ShortestDeadline(const Settings& settings) {
+  return kMillisecond * (settings.is_on_disk()
+                             ? 4800
+                             : settings.timeout_ms - (2 * settings.tick_ms));
+}
+
 // A service maps the reasons of its node to these statuses. It also turns a
 // failed read, which precedes many requests, into a refusal.
 std::vector<Cost> CostsOf(const Reply& reply) {
@@ -102,7 +110,10 @@ bool ReplyCauses::IsInvalid(const Call& call, const Evidence& evidence) {
     return !servers_.up(call.at) ||
            !raft::Contains(servers_.watch(call.at).voters(), call.member);
   }
-  if (!call.changes_members()) return false;
+  // A plain node gets the value with one more byte as its command.
+  const uint64_t most = run_.settings.value_bytes_max;
+  if (!call.changes_members())
+    return run_.settings.is_on_disk() && most != 0 && call.bytes >= most;
   const Memberships& members = servers_.memberships();
   if (members.changed_at() + 1 >= evidence.since) return true;
   const bool votes = raft::Contains(members.voters(), call.member);
@@ -166,9 +177,7 @@ Evidence ReplyCauses::EvidenceAt(NodeId id, const Call& call,
       .is_checked_change = call.changes_members(),
       .is_invalid = IsInvalid(call, earlier),
       .is_unsafe = IsUnsafe(call, earlier),
-      // The first tick of a deadline may come at once, and a tick late.
-      .is_overdue = waited + (2 * settings.tick_ms * kMillisecond) >=
-                    settings.timeout_ms * kMillisecond,
+      .is_overdue = waited >= ShortestDeadline(settings),
       .may_lack_space = call.writes(),
       // An entry counts twice while it is applied, has less overhead than its
       // request, and with --compat may need 6 bytes for each of its own.
