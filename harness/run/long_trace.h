@@ -3,12 +3,16 @@
 
 #include <atomic>
 
-#include "harness/run/minimized.h"
 #include "harness/trace/minimize/budget.h"
 #include "harness/trace/trace.h"
 #include "raft/base/error.h"
 
 namespace harness {
+
+struct Minimized {
+  Trace trace;
+  MinimizationEnd end = MinimizationEnd::kComplete;
+};
 
 // As Minimize, unless `budget` pays for too few replays of the whole trace.
 // Such a trace is spliced first. If the result stays long, a new run of the same

@@ -12,7 +12,6 @@
 #include <utility>
 
 #include "harness/flags/terminal.h"
-#include "harness/run/long_trace.h"
 #include "harness/trace/files.h"
 #include "harness/view/presenter.h"
 

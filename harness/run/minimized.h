@@ -5,16 +5,12 @@
 #include <string>
 #include <string_view>
 
+#include "harness/run/long_trace.h"
 #include "harness/trace/minimize/budget.h"
 #include "harness/trace/trace.h"
 #include "raft/base/error.h"
 
 namespace harness {
-
-struct Minimized {
-  Trace trace;
-  MinimizationEnd end = MinimizationEnd::kComplete;
-};
 
 // Minimizes a failing trace, and shows the progress on stderr. `seconds` above
 // 0 replaces the default budget. Ends early with what it has when `interrupted`
