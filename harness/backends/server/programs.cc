@@ -5,7 +5,6 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/backends/server/api/framing.h"
 #include "raft/cluster/node/disk_log.h"
 #include "raft/example/kv_server/server/instance.h"
 #include "raft/example/kv_server/server/listeners.h"

@@ -44,6 +44,10 @@ inline constexpr size_t kClientMachine = 0;
 inline constexpr uint16_t kPeerPort = 2380;
 inline constexpr uint16_t kClientPort = 2379;
 
+// Each member runs with --allow-host and --allow-origin for these.
+inline constexpr std::string_view kAllowedHost = "kv.example";
+inline constexpr std::string_view kAllowedOriginHost = "app.example";
+
 // At the first or the second address of the machine.
 std::string PeerUrl(NodeId id, bool second = false);
 // As in `1.250 s`.

@@ -123,7 +123,7 @@ bool Servers::Start(NodeId id) {
   }
   machine.running = std::make_unique<Running>(
       run_, *this, id, run_.Stream(PeerUrl(id), machine.incarnation).Next());
-  machine.failed = false;
+  machine.exited = false;
   const raft::Result<void> started = StartProgram(id);
   if (std::exchange(machine.waits, false)) run_.Strike(id);
   ResetLatencies(id);
@@ -186,12 +186,12 @@ void Servers::EndAfterFailure(NodeId id, std::string_view what,
   run_.Note(Timeline::Kind::kObservation, id, "Member {} exits: {}.", id,
             error);
   End(id, Ending::kStop);
-  machines_[id - 1].failed = true;
+  machines_[id - 1].exited = true;
 }
 
-void Servers::RestartFailed() {
+void Servers::RestartExited() {
   for (NodeId id = 1; id <= machines_.size(); ++id) {
-    if (machines_[id - 1].failed) Start(id);
+    if (machines_[id - 1].exited) Start(id);
   }
 }
 
@@ -330,6 +330,11 @@ void Servers::LookAt(NodeId id) {
                         id, because);
   }
   End(id, Ending::kStop);
+  // Its vote counts until the others have applied its removal. 3 initial
+  // members are a quorum without the spare.
+  const uint64_t founders = run_.settings.setup.nodes;
+  machines_[id - 1].exited =
+      id <= founders || founders < 3 || memberships_.voters().size() < founders;
 }
 
 void Servers::NoteChanges(NodeId id) {

@@ -39,8 +39,8 @@ class Servers {
   // Also ends or disarms all other faults, and restarts the members that have
   // ever run. Silent connections stay silent.
   void EndFaults();
-  // Restarts the members that a fault of their disk has stopped.
-  void RestartFailed();
+  // Restarts the members that have exited, if the others may still need them.
+  void RestartExited();
 
   bool up(NodeId id) const {
     return machines_[id - 1].running != nullptr && !machines_[id - 1].waits;
@@ -75,7 +75,7 @@ class Servers {
     uint64_t incarnation = 0;
     std::unique_ptr<Running> running;
     bool waits = false;   // Its start lets time pass.
-    bool failed = false;  // A fault of its disk has stopped it.
+    bool exited = false;  // See RestartExited.
   };
 
   raft::Result<void> StartProgram(NodeId id);

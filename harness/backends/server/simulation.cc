@@ -93,7 +93,7 @@ bool Simulation::IsServedBy(Micros deadline, const Call& call) {
   const auto reply = std::make_shared<Reply>();
   for (Call next = call; run_.now() <= deadline && !run_.events.violated();
        run_.Wait(200 * kMillisecond)) {
-    servers_.RestartFailed();
+    servers_.RestartExited();
     next.at = RemainingMember(call.at);
     clients_.Send(next, [reply](const Reply& came) { *reply = came; });
     clients_.Drain();

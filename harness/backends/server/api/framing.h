@@ -7,10 +7,6 @@
 
 namespace harness::server_sim {
 
-// Each member runs with --allow-host and --allow-origin for these.
-inline constexpr std::string_view kAllowedHost = "kv.example";
-inline constexpr std::string_view kAllowedOriginHost = "app.example";
-
 struct PlainRequest {
   std::string method;
   std::string target;

@@ -41,30 +41,36 @@ ScriptClient::ScriptClient(Run& run, Servers& servers, raft::http::Loop& loop,
 
 void ScriptClient::Insist() {
   if (refusal_.empty()) return;
-  insists_ = true;
+  insists_until_ = run_.now() + (kElectionBound / 2);
   idle_ = false;
-  attempts_ = 0;
   Pause(0);
 }
 
+bool ScriptClient::GoesOn() {
+  if (insists_until_ == kNever) {
+    if (!exchange_ && !pauses_) {
+      exchange_ = script_->Next(random_);
+      attempts_ = 0;
+    }
+    return exchange_ && !pauses_ && ++attempts_ <= kAttemptsMax;
+  }
+  if (refusal_.empty()) return false;
+  if (run_.now() < insists_until_) return true;
+  run_.events.Violate("progress", "server.api",
+                      "without any fault, member {} keeps refusing {}: {}", at_,
+                      description_, Excerpt(refusal_));
+  return false;
+}
+
 void ScriptClient::SendNext() {
-  if (!exchange_ && !pauses_) {
-    exchange_ = script_->Next(random_);
-    attempts_ = 0;
-  }
-  if (insists_ && attempts_ == kAttemptsMax && !refusal_.empty()) {
-    run_.events.Violate("progress", "server.api",
-                        "without any fault, member {} keeps refusing {}: {}",
-                        at_, description_, Excerpt(refusal_));
-  }
-  if (!exchange_ || (insists_ ? attempts_ != 0 && refusal_.empty() : pauses_) ||
-      ++attempts_ > kAttemptsMax) {
+  if (!GoesOn()) {
     idle_ = true;
     return client_->Close();
   }
   if (attempts_ > 1 || random_.Below(8) == 0)
     at_ = 1 + random_.Below(run_.settings.setup.nodes);
-  if ((insists_ || attempts_ % 2 == 0) && servers_.Leader() != raft::kNone)
+  if ((insists_until_ != kNever || attempts_ % 2 == 0) &&
+      servers_.Leader() != raft::kNone)
     at_ = servers_.Leader();
   RawRequest request = exchange_->raw
                            ? *exchange_->raw

@@ -49,12 +49,13 @@ class ScriptClient {
 
   // Sends no further request.
   void Stop() { pauses_ = true; }
-  // Repeats a request that has last got 503. The leader must serve it now.
+  // Repeats a request that has last got 503. The leader must serve it soon.
   // REQUIRES: idle(), and the cluster is healthy.
   void Insist();
   bool idle() const { return idle_; }
 
  private:
+  bool GoesOn();
   void SendNext();
   void OnResponse(const std::optional<RawResponse>& response);
   bool IsUnavailable(const RawResponse& response) const;
@@ -73,7 +74,7 @@ class ScriptClient {
   uint64_t attempts_ = 0;
   std::string refusal_;  // The text of the last attempt's 503, if it got one.
   bool pauses_ = false;
-  bool insists_ = false;
+  Micros insists_until_ = kNever;
   bool idle_ = false;
   Alarm next_{run_.clock, [this] { SendNext(); }};
 };
