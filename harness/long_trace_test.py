@@ -51,7 +51,8 @@ class Case(unittest.TestCase):
         return self.work / name
 
     def output(self, code, *words, program=RAFTPROOF):
-        done = subprocess.run([program, *words], cwd=self.work, capture_output=True, text=True)
+        done = subprocess.run([program, *words], cwd=self.work, capture_output=True, text=True,
+                              check=False)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done.stdout + done.stderr * (code == 2)
 

@@ -12,6 +12,7 @@
 #include "harness/strategy/strategies.h"
 #include "harness/trace/minimize.h"
 #include "harness/trace/replay.h"
+#include "raft/base/check.h"
 
 namespace harness {
 namespace {
@@ -41,12 +42,12 @@ bool IsTooLong(const Trace& trace, const Budget& budget) {
 // New runs of a trace's cluster that have its violation's signature.
 class StandIns {
  public:
-  // `original` outlives this. `failing` is a shorter version of it that has come
-  // from a run, so that its violation has a signature.
-  StandIns(const Trace& original, const Trace& failing)
+  // `original` outlives this. `violation` comes from a run of it, so it has a
+  // signature.
+  StandIns(const Trace& original, const invariants::Violation& violation)
       : original_(original),
         backend_(BackendOf(original)),
-        signature_(SignatureOf(*failing.violation)),
+        signature_(SignatureOf(violation)),
         strategy_(FindStrategy(original.strategy) != nullptr ? original.strategy
                                                              : "") {
     Cluster cluster = ClusterOf(original);
@@ -56,7 +57,7 @@ class StandIns {
     SetCluster(*start, std::move(cluster));
     spec_.from = start;
     spec_.seed = 0;
-    spec_.settles = failing.actions.back().verb == Verb::kSettle;
+    spec_.settles = original.actions.back().verb == Verb::kSettle;
   }
 
   // Nothing if the budget or the backend ends the search. `best` is as for
@@ -124,7 +125,8 @@ raft::Result<Minimized> SpliceAndMinimize(const Trace& trace, Budget& budget) {
 void LookForStandIn(const Trace& trace, Budget& budget,
                     const std::atomic<bool>& interrupted, Minimized& best) {
   size_t length_max = std::max(kReadableLength, LengthOf(best) / 2);
-  StandIns stand_ins(trace, best.trace);
+  RAFT_CHECK(best.trace.violation.has_value(), "it has been confirmed");
+  StandIns stand_ins(trace, *best.trace.violation);
   while (LengthOf(best) > kReadableLength) {
     const auto run = stand_ins.Next(budget, LengthOf(best), interrupted);
     if (!run) return;

@@ -15,8 +15,8 @@ struct Minimized {
 };
 
 // As Minimize, unless `budget` pays for too few replays of the whole trace.
-// Such a trace is spliced first. If the result stays long, a new run of the same
-// cluster with the same signature may stand in, and has `trace` as its
+// Such a trace is spliced first. If the result stays long, a new run of the
+// same cluster with the same signature may stand in, and has `trace` as its
 // `original`. Deterministic, unless the budget has a time limit.
 raft::Result<Minimized> MinimizeAnyLength(const Trace& trace,
                                           minimize::Budget& budget,

@@ -211,11 +211,10 @@ raft::Result<void> AcceptReplay(const std::string& path,
   if (!of_original) text += accepted;
   const raft::Result<Trace> parsed = ParseTrace(text);
   if (!parsed || !text.contains(accepted)) {
-    return raft::Fail(
-        raft::ErrorCode::kBadBytes,
-        fmt::format("{}: cannot add `{}`: {}", path, kField,
-                    parsed ? "no line begins with `original {`"
-                           : std::string(parsed.error().Text())));
+    return raft::Fail(raft::ErrorCode::kBadBytes,
+                      fmt::format("{}: cannot add `{}`: {}", path, kField,
+                                  parsed ? "no line begins with `original {`"
+                                         : std::string(parsed.error().Text())));
   }
   return WriteFile(path, text);
 }

@@ -259,6 +259,22 @@ TEST(ReplayTrace, ReportsStaleActionsAndFailsOnThemUnlessWaived) {
   EXPECT_TRUE(ReplayTrace(Counting(), path));
 }
 
+TEST(ReplayTrace, ChecksTheOriginalOfAStandIn) {
+  const Workload broken = CountingUntil([] { throw std::range_error("full"); });
+  const SimulationResult found = Simulate(broken, Quickly());
+  const Trace failing = ReadTrace(found.trace_path).value();
+  Trace fixed = failing;
+  fixed.actions.clear();
+  fixed.fingerprints.clear();
+  fixed.results.clear();
+  ASSERT_TRUE(WriteTrace(found.trace_path, fixed));
+  EXPECT_TRUE(ReplayTrace(broken, found.trace_path));
+  fixed.original = {failing};
+  ASSERT_TRUE(WriteTrace(found.trace_path, fixed));
+  EXPECT_EQ(ReplayTrace(broken, found.trace_path).invariant, found.invariant);
+  EXPECT_TRUE(ReplayTrace(Counting(), found.trace_path));
+}
+
 TEST(Simulate, RejectsInvalidInput) {
   EXPECT_TRUE(Simulate({}).error.contains("needs `make` and `command`"));
   EXPECT_TRUE(Simulate(Counting(), {.runs = 0}).error.contains("at least 1"));
