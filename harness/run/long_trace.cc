@@ -33,7 +33,8 @@ size_t LengthOf(const Minimized& one) { return one.trace.actions.size(); }
 // Calls alone are cheap, and servers draw their own few actions.
 bool IsTooLong(const Trace& trace, const Budget& budget) {
   constexpr uint64_t kReplaysPerAction = 20;
-  return !IsCallsOnly(trace) &&
+  constexpr size_t kLengthMin = 600;  // However small the budget.
+  return trace.actions.size() > kLengthMin && !IsCallsOnly(trace) &&
          !BackendOf(trace)->can(Capability::kVirtualTime) &&
          trace.actions.size() * kReplaysPerAction >
              std::min(budget.replays(), minimize::kSubjectReplays);
