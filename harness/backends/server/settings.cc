@@ -24,7 +24,7 @@ constexpr unsigned kAll = kFaults | kLoad | kSoak;
 // The minimizer moves only towards the first value, so it keeps the premise.
 struct OptionRow {
   std::string_view name;
-  uint64_t Settings::*field = nullptr;
+  uint64_t Settings::* field = nullptr;
   unsigned use = kAll;
   std::vector<uint64_t> values;
   std::string_view help;

@@ -69,7 +69,7 @@ class KeyScript final : public Script {
   // `may_be_plain`: the target may be that of etcd's raftexample.
   Key DrawKey(bool may_be_plain, Random& random) const {
     const std::string& name = names_[random.Below(names_.size())];
-    std::string spelling =
+    const std::string spelling =
         random.Below(2) == 0 ? Canonical(name) : DrawSpelling(name, random);
     if (!pairs_.empty() && random.Below(2) == 0) {
       const auto known = std::next(

@@ -90,7 +90,7 @@ void RawClient::Connect() {
       });
 }
 
-void RawClient::Write(std::string bytes) {
+void RawClient::Write(std::string_view bytes) {
   unwritten_ += bytes;
   if (unwritten_.empty() || std::exchange(writing_, true)) return;
   socket_->Write({{std::exchange(unwritten_, {}), {}}}, raft::http::kNoLimit,

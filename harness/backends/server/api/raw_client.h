@@ -53,7 +53,7 @@ class RawClient : public std::enable_shared_from_this<RawClient> {
 
  private:
   void Connect();
-  void Write(std::string bytes);
+  void Write(std::string_view bytes);
   void Read();
   void TakeResponse();
   std::string_view FindDefect(const RawResponse& response) const;

@@ -49,7 +49,8 @@ void ScriptClient::Insist() {
 bool ScriptClient::GoesOn() {
   if (insists_until_ == kNever) {
     if (!exchange_ && !pauses_) {
-      exchange_ = script_->Next(random_);
+      if (std::optional<Exchange> next = script_->Next(random_))
+        exchange_ = std::make_unique<Exchange>(*std::move(next));
       attempts_ = 0;
     }
     return exchange_ && !pauses_ && ++attempts_ <= kAttemptsMax;
@@ -72,9 +73,9 @@ void ScriptClient::SendNext() {
   if ((insists_until_ != kNever || attempts_ % 2 == 0) &&
       servers_.Leader() != raft::kNone)
     at_ = servers_.Leader();
-  RawRequest request = exchange_->raw
-                           ? *exchange_->raw
-                           : DrawFraming(exchange_->request, at_, random_);
+  const std::optional<RawRequest>& raw = exchange_->raw;
+  RawRequest request =
+      raw ? *raw : DrawFraming(exchange_->request, at_, random_);
   description_ = request.Describe();
   client_->Send(at_, std::move(request),
                 std::bind_front(&ScriptClient::OnResponse, this));

@@ -69,8 +69,8 @@ class ScriptClient {
   Random random_;
   NodeId at_;
   const Micros pause_max_;
-  std::optional<Exchange> exchange_;  // Until its last attempt has ended.
-  std::string description_;           // Of the last attempt.
+  std::unique_ptr<Exchange> exchange_;  // Until its last attempt has ended.
+  std::string description_;             // Of the last attempt.
   uint64_t attempts_ = 0;
   std::string refusal_;  // The text of the last attempt's 503, if it got one.
   bool pauses_ = false;
