@@ -121,6 +121,11 @@ class KvProgram final : public Program {
     // The clients have a machine of their own, whatever --listen is.
     options.client_listener.host = Tcp::HostOf(in_.id);
 
+    // The snapshots of raftexample have no addresses, so its operator must add
+    // each new member to --cluster.
+    if (const NodeId last = settings.setup.total(); settings.compat != 0)
+      options.machine.addresses[last] = PeerUrl(last);
+
     Adapt(in_, options.node);
     Override(options.machine.clients_kept, settings.sessions_kept);
     if (settings.is_soak())
