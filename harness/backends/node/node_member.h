@@ -20,6 +20,12 @@ struct StoredQuorum {
   bool may_lack = true;
 };
 
+// The stored commit index before a start, and that of the state on disk.
+struct RaisedCommit {
+  raft::Index from = 0;
+  raft::Index to = 0;
+};
+
 // It reads the driver of the running node. Its abstract disk receives the same
 // writes as the node's log, and tells which of them are durable.
 class NodeMember final : public DrivenMember {
@@ -55,6 +61,7 @@ class NodeMember final : public DrivenMember {
   std::span<const uint64_t> commands() const override { return list_; }
   // The term before the one in which it started after its last repair, or 0.
   raft::Term& forgotten() { return forgotten_; }
+  RaisedCommit& raised_commit() { return raised_commit_; }
   StoredQuorum& stored_quorum() { return stored_quorum_; }
   // A hash of all its inputs so far.
   uint64_t& history() { return history_; }
@@ -91,6 +98,7 @@ class NodeMember final : public DrivenMember {
 
  private:
   raft::Term forgotten_ = 0;
+  RaisedCommit raised_commit_;
   StoredQuorum stored_quorum_;
   uint64_t history_ = 0;
   uint64_t calls_ = 0;

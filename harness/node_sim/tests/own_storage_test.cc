@@ -13,7 +13,9 @@
 #include <string>
 #include <utility>
 
+#include "harness/action/apply.h"
 #include "harness/backends/node/image_tally.h"
+#include "harness/backends/node/node_backend.h"
 #include "harness/backends/node/workload_files.h"
 #include "harness/node_sim/simulation.h"
 #include "raft/cluster/node/disk_log.h"
@@ -258,6 +260,28 @@ TEST(OwnStorage, ACorrectStateMachinePasses) {
 
 TEST(OwnStorage, ACorrectLogPasses) {
   EXPECT_TRUE(Simulate(WithOwnLog(DiskBug::kNone), {.runs = 60}));
+}
+
+TEST(OwnStorage, ACommitIndexThatCameFromTheStateMayGoBackWithIt) {
+  const auto backend =
+      node_sim::OpenNodeBackend({WithOwnLog(DiskBug::kNone)}).value();
+  World world = backend->Start(
+      {{.nodes = 1, .drive = static_cast<uint64_t>(Drive::kNode)}, {}});
+  Applier applier;
+  const auto commit_after = [&](std::initializer_list<Verb> verbs) {
+    for (const Verb verb : verbs) {
+      const Action action = {.verb = verb,
+                             .until_idle = verb != Verb::kRestart,
+                             .node = 1,
+                             .client = verb == Verb::kPropose ? 1U : 0U};
+      const auto violation = applier.Apply(world, action);
+      EXPECT_FALSE(violation.has_value()) << violation->evidence;
+    }
+    return world.member(1).View().commit;
+  };
+  const raft::Index commit = commit_after({Verb::kTimeout, Verb::kPropose});
+  EXPECT_EQ(commit_after({Verb::kKill, Verb::kRestart}), commit);
+  EXPECT_LT(commit_after({Verb::kCrash, Verb::kRestart}), commit);
 }
 
 TEST(OwnStorage, ALogWithWorkersPasses) {

@@ -94,6 +94,12 @@ void CoreProbe::Started(bool repaired) {
   }
   loaded_ = driver_->applied();
   Open();
+  // A node takes its commit index from a state on disk without storing it. A
+  // power cut may then take both back.
+  RaisedCommit& raised = member.raised_commit();
+  raft::Index& stored = step_.hard_state_before.commit;
+  if (stored == raised.to) stored = raised.from;
+  raised = {.from = std::min(stored, state), .to = state};
   member.mutable_memory() = {};
   member.mutable_disk().Load(ContentsOf(*log_, loaded_, run_));
   member.Start(*driver_);
