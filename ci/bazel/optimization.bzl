@@ -14,10 +14,11 @@ def _by_toolchain(otherwise = [], **copts):
         [("//conditions:default", otherwise)],
     ))
 
-# The linker keeps one copy of each template. With this marker, compiler.sh keeps
+_O0 = ["-O0"]
+
+# The linker keeps one copy of each template. With the marker, compiler.sh keeps
 # a file's unoptimized copies from replacing those of the optimized code.
-_O0 = ["-O0", "-DRAFTPROOF_KEEP_TEMPLATES_LOCAL"]
-_O0_IN_OPT = _O0 + ["-U_FORTIFY_SOURCE", "-fno-lto"]
+_O0_IN_OPT = _O0 + ["-DRAFTPROOF_KEEP_TEMPLATES_LOCAL", "-U_FORTIFY_SOURCE", "-fno-lto"]
 
 # The tests spend less time in this code than the compiler would.
 DEFAULT_O0 = _by_toolchain(clang = _O0)
