@@ -34,8 +34,12 @@ bool IsPastALimit(Run& run, const Call& call, unsigned status) {
     if (status == 431) run.events.Reach(Milestone::kHeadTooLong);
     if (status == limit.refusal) return true;
     if (limit.bytes <= limit.most) continue;
-    // The quota may refuse a command before the node sees it.
-    if (status == 503 || (status == 507 && limit.part == "command"))
+    // The quota or an evicted session may stop a command before the node sees
+    // it.
+    const bool is_stopped_earlier =
+        status == 507 || (status == 504 && settings.sessions_kept != 0 &&
+                          call.kind == Call::Kind::kSessionPut);
+    if (status == 503 || (is_stopped_earlier && limit.part == "command"))
       return true;
     run.events.Violate(
         node_sim::kResourcesAreBounded, limit.part,
