@@ -128,6 +128,9 @@
 // harness/run/golden.cc
 {"golden-1", "unknown strategy '{}'"},
 
+// harness/run/long_trace.cc
+{"long_trace-1", "it has been confirmed"},
+
 // harness/strategy/byte_settling.cc
 {"byte_settling-1", "too many nodes to encode: {}"},
 
@@ -150,6 +153,7 @@
 
 // harness/trace/trace.cc
 {"replay-1", "the trace needs its subject"},
+{"trace-1", "the trace is no stand-in"},
 {"signature-1", "a violation of {} has no key"},
 
 // harness/trace/trace_fuzz.cc
