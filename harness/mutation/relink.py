@@ -133,7 +133,13 @@ class Build:
             if (first := linked.setdefault(self.program(label), program)) != program:
                 program.symlink_to(first)
             else:
-                self._run(self._links[label], objects | {self._links[label].value_of("-o"): [str(program)]})
+                command = self._links[label]
+                changes = objects | {command.value_of("-o"): [str(program)]}
+                if below:
+                    # Other objects have unchanged copies of inline functions, and the linker keeps the first.
+                    first = [new for old in command.words for new in objects.get(old, ())]
+                    changes |= dict.fromkeys(objects, []) | {command.words[0]: [command.words[0], *first]}
+                self._run(command, changes)
         return programs
 
     def compile(self, texts: dict[str, str], below: str = "",
