@@ -2,7 +2,7 @@
 
 namespace harness {
 
-const uint32_t kFingerprintVersion = 25;
+const uint32_t kFingerprintVersion = 26;
 const uint32_t kOldestComparableVersion = 4;
 const uint32_t kOldestComparableNodeVersion = 25;
 const uint32_t kOldestComparableSubjectVersion = 4;
