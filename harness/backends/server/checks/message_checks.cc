@@ -211,6 +211,17 @@ void MessageChecks::OnUnreachable(NodeId from, NodeId to) {
   }
 }
 
+// Without stamps, a repeated proposal equals the first one, even if another
+// member relays that. Which of them has arrived is then unknown.
+void MessageChecks::MarkTwins(Sent& sent, NodeId to) {
+  auto [copy, end] = undelivered_.equal_range(HashOfHead(to, sent.message));
+  for (; copy != end; ++copy) {
+    Sent& other = copy->second;
+    if (&other != &sent && other.message == sent.message)
+      other.has_twin = sent.has_twin = true;
+  }
+}
+
 // Of equal messages it takes the oldest that cannot be lost, or else the
 // newest.
 MessageChecks::Channel* MessageChecks::OnDeliver(NodeId to,
@@ -230,11 +241,12 @@ MessageChecks::Channel* MessageChecks::OnDeliver(NodeId to,
         message.index);
     return nullptr;
   }
-  const Sent sent = std::move(undelivered_.extract(found).mapped());
   const Lane lane = LaneOf(message);
+  if (lane == Lane::kProposals) MarkTwins(found->second, to);
+  const Sent sent = std::move(undelivered_.extract(found).mapped());
   if (lane == Lane::kSmall)
     longest_delay_ = std::max(longest_delay_, run_.now() - sent.time);
-  if (lane == Lane::kProposals &&
+  if (lane == Lane::kProposals && !sent.has_twin &&
       std::exchange(sent.channel->last_proposal, sent.number) > sent.number &&
       !sent.is_reported()) {
     run_.events.Violate(kMessagesArriveOnce, "proposal_overtaken",

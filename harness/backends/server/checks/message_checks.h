@@ -77,10 +77,12 @@ class MessageChecks {
     Channel* channel = nullptr;
     uint64_t number = 0;
     Micros time = 0;
+    bool has_twin = false;  // An equal message was on its way meanwhile.
     bool is_reported() const { return number <= channel->reported; }
   };
 
   static Lane LaneOf(const raft::Message& message);
+  void MarkTwins(Sent& sent, NodeId to);
   void OnSend(NodeId from, const raft::Message& message);
   // Returns null after a violation.
   Channel* OnDeliver(NodeId to, const raft::Message& message);
