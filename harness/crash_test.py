@@ -202,7 +202,7 @@ class CrashTest(unittest.TestCase):
         signatures = set()
         for options in ([], ["--steps", "3000"]):
             engine = strategies.Strategy("mixed", program, options)
-            budget = types.SimpleNamespace(seeds=[1, 10**6], actions=0, seconds=100)
+            budget = types.SimpleNamespace(seeds=[1, 10**6], actions=0, seconds=100, until_violation=False)
             done = self.shell(shlex.join(engine.command(budget, self.folder)))
             (self.folder / "said").write_text(done.stdout)
             (self.folder / "errors").write_text(done.stderr)

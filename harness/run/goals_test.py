@@ -279,7 +279,7 @@ class GoalsTest(unittest.TestCase):
 
         self.assertLessEqual({"leader re-elected", "node restarted"}, required(""))
         self.assertLessEqual({"state captured", "log segment cut"}, required("drive=node"))
-        self.assertEqual(required("--steps=1000"), set())
+        self.assertEqual(required("--steps=900"), set())
         self.assertEqual(required("nodes=3"), set())
 
     def test_starting_a_node_is_no_membership_change(self):
