@@ -140,9 +140,9 @@ class Campaign:
         the limit before the others have had a turn."""
         count = len(self.engines)
         parts = min(max(2 * count, PARTS_MIN), PARTS_MAX) if count > 1 else 1
-        if engine.starts_slowly:  # Its whole share at once.
-            parts = round(1 / self.shares.shares()[engine.name])
-        return max(min(left // self.plan.jobs, limit // parts), 1)
+        # One that starts slowly gets its whole share at once.
+        part = int(limit * self.shares.shares()[engine.name]) if engine.starts_slowly else limit // parts
+        return max(min(left // self.plan.jobs, part), 1)
 
     def claim(self, engine, slot):
         """Seeds for a slice: those after the last one of its slot."""

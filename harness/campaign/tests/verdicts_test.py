@@ -229,7 +229,7 @@ class VerdictsTest(unittest.TestCase):
         shutil.rmtree(self.store / "falls" / name)
         store.add_exhibit(name, stale.encode(), ".textproto")
         shutil.copytree(self.store, self.work / "stale")
-        for faults, more, state in (("late,", (), "known"), ("none", (), "fixed"),
+        for faults, more, state in (("late,", (), "known"), ("none", ("--runs=16",), "fixed"),
                                     ("none", ("--steps=50", "--runs=99"), "known"),
                                     ("none", ("--set=link_capacity=77",), "known"),
                                     ("none", ("--runs=1",), "known"),
