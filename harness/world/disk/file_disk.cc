@@ -209,6 +209,12 @@ Result<bool> FileDisk::Turn(raft::Index applied) {
   return has_read;
 }
 
+bool FileDisk::HasFailedRead() const {
+  const auto failed = [](const Read& read) { return !read.entries; };
+  return std::ranges::any_of(read_, failed) ||
+         std::ranges::any_of(returning_, failed);
+}
+
 void FileDisk::Tick() {
   for (Read& read : std::exchange(returning_, {})) {
     read_.push_back(std::move(read));

@@ -103,7 +103,7 @@ class FileDisk {
   // True if either may still strike, or has, and the process will hear of it with
   // its next write.
   bool failing() const {
-    return files_.has_fault() || files_.space() ||
+    return files_.has_fault() || files_.space() || HasFailedRead() ||
            (appender_ && appender_->writer().failure()) ||
            (whole_ && failed_compactions_ > 0);
   }
@@ -115,6 +115,7 @@ class FileDisk {
   // Some nodes begin with a log as etcd writes them, without marks.
   bool WasOfEtcd() const { return id_ % 4 == 3; }
   void Take(raft::durable::DiskStorage storage);
+  bool HasFailedRead() const;  // Of which the node has not heard yet.
   const raft::wal::Log& log() const;
   raft::Result<void> Snapshot(raft::Index index, uint64_t keep,
                               const raft::ConfState& conf_state,
