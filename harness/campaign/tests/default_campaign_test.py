@@ -54,7 +54,7 @@ class DefaultCampaignTest(unittest.TestCase):
             run = self.summary(limit)
             self.assertEqual({name for name, row in run["engines"].items() if row["actions"]},
                              {"mixed", "node", "rapidcheck", "explore"})
-            self.assertEqual(set(run["backends"]), {"node", "core"})
+            self.assertEqual(set(run["backends"]), {"node", "core", "core or node"})  # The last is RapidCheck's.
 
     def test_the_slow_engines_stop_after_their_runs(self):
         program, store = Program(PROGRAM), Store(self.store)
