@@ -83,7 +83,8 @@ class ManualTest(unittest.TestCase):
             check=True, capture_output=True).stdout)
         score = board["score"]
         campaigns = [bug["engines"]["campaign"] for bug in board["bugs"]
-                     if bug["category"] == "scored" and bug["run"]]
+                     if bug["category"] == "scored" and bug["run"]
+                     and "server" not in bug["engines"]]  # ci/hunt runs no campaign on those.
         expected = {
             "All": len(board["bugs"]),
             "Not scored: no effect on safety or liveness": score["equivalent"],
