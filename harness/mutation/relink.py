@@ -137,8 +137,9 @@ class Build:
                 changes = objects | {command.value_of("-o"): [str(program)]}
                 if below:
                     # Other objects have unchanged copies of inline functions, and the linker keeps the first.
-                    first = [new for old in command.words for new in objects.get(old, ())]
-                    changes |= dict.fromkeys(objects, []) | {command.words[0]: [command.words[0], *first]}
+                    front = [new for old in command.words for new in objects.get(old, ())]
+                    changes |= {old: [] for old in objects}
+                    changes[command.words[0]] = [command.words[0], *front]
                 self._run(command, changes)
         return programs
 

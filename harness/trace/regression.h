@@ -50,8 +50,8 @@ struct Regression {
 };
 
 // Replays `trace` without its fingerprints: with its own seed, and then with
-// up to `other_seeds` others, as long as `proceed` returns true. The original of
-// a stand-in follows, with its own seed.
+// up to `other_seeds` others, as long as `proceed` returns true. The original
+// of a stand-in follows, with its own seed.
 Regression TestRegression(const Trace& trace, uint64_t other_seeds,
                           const std::function<bool()>& proceed);
 

@@ -77,7 +77,7 @@ inline constexpr auto kEndings =
 inline constexpr auto kMembers =
     std::to_array<std::string_view>({"follower", "leader"});
 
-constexpr Parameter Choice(std::string_view name, uint64_t Action::*field,
+constexpr Parameter Choice(std::string_view name, uint64_t Action::* field,
                            std::span<const std::string_view> choices) {
   return {.name = name, .field = field, .choices = choices};
 }
