@@ -9,6 +9,7 @@ import collections
 import dataclasses
 import errno
 import fcntl
+import math
 import os
 import platform
 import secrets
@@ -140,9 +141,11 @@ class Campaign:
         the limit before the others have had a turn."""
         count = len(self.engines)
         parts = min(max(2 * count, PARTS_MIN), PARTS_MAX) if count > 1 else 1
+        shares = self.shares.shares()
         # One that starts slowly gets its whole share at once.
-        part = int(limit * self.shares.shares()[engine.name]) if engine.starts_slowly else limit // parts
-        return max(min(left // self.plan.jobs, part), 1)
+        part = math.ceil(limit * shares[engine.name]) if engine.starts_slowly else limit // parts
+        waiting = sum(not self.shares.spent[name] for name in shares)
+        return max(min((left - waiting) // self.plan.jobs, part), 1)
 
     def claim(self, engine, slot):
         """Seeds for a slice: those after the last one of its slot."""
