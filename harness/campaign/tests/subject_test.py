@@ -127,7 +127,7 @@ class SubjectTest(CampaignCase):
         self.edit(RAFT, *FIX)
         slow = "--subject", f"sleep 1; {COMMAND}"
         self.campaign(0, *slow, "--seed=1", "--jobs=1", "--runs=40", "--for=10m", "--steps=50")
-        self.assertLessEqual(len((self.work / "started").read_text()), 12)
+        self.assertLessEqual(len((self.work / "started").read_text()), 13)  # 4 engines, with one slice each.
 
     def test_the_summary_and_the_report_name_what_was_left_out(self):
         signature = "election_safety: two_leaders"
