@@ -19,7 +19,7 @@ class CommonGoalsTest(unittest.TestCase):
         divisor = 1 if "RAFTPROOF_STATISTICS" in os.environ else 6
         for (backend, strategy), goals in recorded.items():
             shares = common_goals.measure(
-                RAFTPROOF, backend, strategy, common_goals.RUNS[backend] // divisor, seed=2_000_000)
+                RAFTPROOF, backend, strategy, common_goals.RUNS[backend] // divisor, seed=1_000_000)
             for goal in goals:
                 with self.subTest(backend=backend, strategy=strategy, goal=goal):
                     runs, reached = shares[goal]

@@ -103,6 +103,35 @@ TEST(LowerTerms, ANodeThatCannotCampaignReportsItsTermToACandidate) {
   }
 }
 
+TEST(LowerTerms, APreVoterWithoutALeaderReportsItsTermToAnUpToDateCandidate) {
+  struct Row {
+    bool pre_vote;
+    bool has_leader;
+    Index candidates_last;
+    size_t rejections;
+  };
+  for (const Row& row : {Row{true, false, 2, 1}, Row{true, false, 3, 1},
+                         Row{true, false, 1, 0}, Row{true, true, 3, 0},
+                         Row{false, false, 3, 0}}) {
+    Config config = ConfigOf(1);
+    config.pre_vote = row.pre_vote;
+    Node node(config, {.members = Voters(3),
+                       .log = {1, 1},
+                       .hard_state = {.term = 3}});
+    if (row.has_leader) {
+      ASSERT_TRUE(node.Step(MessageOf(kHeartbeat, 3, 1, 3)).has_value());
+    }
+    ASSERT_TRUE(node.Step(VoteRequest(kVote, 2, 1, 2, {1, row.candidates_last}))
+                    .has_value());
+    const std::vector<Message> responses = node.TakeSent(kVoteResp);
+    ASSERT_EQ(responses.size(), row.rejections);
+    for (const Message& response : responses) {
+      EXPECT_TRUE(response.reject);
+      EXPECT_EQ(response.term, 3U);
+    }
+  }
+}
+
 TEST(LowerTerms, WhoHasALeaderTellsNoOlderOne) {
   Node node(ConfigOf(1),
             {.members = Members({1, 2, 3}), .hard_state = {.term = 4}});
