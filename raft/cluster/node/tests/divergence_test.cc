@@ -35,6 +35,16 @@ TEST_F(Digests, BothSidesReportADifferenceAndGoOn) {
   EXPECT_EQ(cluster_.Propose(3, "more").answer().outcome, Outcome::kApplied);
 }
 
+TEST_F(Digests, AStoppedNodeKeepsItsCountsAndTheDifference) {
+  Diverge();
+  cluster_.Tick(12 * kElection);
+  const uint64_t compared = cluster_.At(1).divergence.digests_compared;
+  cluster_.node(1).Stop();
+  EXPECT_TRUE(cluster_.At(1).stopped);
+  EXPECT_EQ(cluster_.At(1).divergence.digests_compared, compared);
+  EXPECT_EQ(cluster_.At(1).divergence.peers, Ids({3}));
+}
+
 TEST_F(Digests, AMemberThatLagsFarIsCompared) {
   Diverge();
   for (int i = 0; i < 3000; ++i) {
