@@ -15,13 +15,13 @@ def run_of(seed):
 
 
 def states_in(seen):
-    """Stores and programs up to release 0.8.0 also have pairs, such as `settings|a|b`."""
+    """Stores up to release 0.8.0 also have pairs, such as `settings|a|b`."""
     return {feature: lowest for feature, lowest in seen.items() if "|" not in feature}
 
 
 def of_seeds(seeds):
     """From the report of `run --discovery`."""
-    return {feature: list(map(run_of, lowest)) for feature, lowest in states_in(seeds).items()}
+    return {feature: list(map(run_of, lowest)) for feature, lowest in seeds.items()}
 
 
 def join(a, b):

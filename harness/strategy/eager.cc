@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "harness/strategy/node_masks.h"
 #include "raft/tracker/tracker.h"
 
 namespace harness {
@@ -22,20 +23,6 @@ uint64_t LeadersOf(const World& world) {
     if (world.member(id).leads()) leaders |= BitOf(id);
   }
   return leaders;
-}
-
-raft::NodeId NewestOf(const World& world, uint64_t leaders) {
-  raft::NodeId newest = raft::kNone;
-  raft::Term term = 0;
-  for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
-    if ((leaders & BitOf(id)) == 0) continue;
-    const raft::Term its = world.member(id).View().term;
-    if (its >= term) {
-      term = its;
-      newest = id;
-    }
-  }
-  return newest;
 }
 
 // Voters and learners of a configuration, whatever they are to become.
@@ -161,7 +148,7 @@ void Eager::Change(const World& world, raft::NodeId node) {
 }
 
 void Eager::AskOlderLeader(const World& world) {
-  const uint64_t older = leaders_ & ~BitOf(NewestOf(world, leaders_));
+  const uint64_t older = leaders_ & ~BitOf(NewestLeader(world));
   const uint64_t total = world.setup().total();
   raft::NodeId node = 1 + random_.Below(total);
   while ((older & BitOf(node)) == 0) node = 1 + node % total;
