@@ -2,12 +2,12 @@
 
 namespace harness {
 
-const uint32_t kFingerprintVersion = 26;
-const uint32_t kOldestComparableVersion = 4;
-const uint32_t kOldestComparableNodeVersion = 25;
+const uint32_t kFingerprintVersion = 27;
+const uint32_t kOldestComparableVersion = 27;
+const uint32_t kOldestComparableNodeVersion = 27;
 const uint32_t kOldestComparableSubjectVersion = 4;
 const uint32_t kOldestComparableHostLiveness = 8;
 const uint32_t kOldestComparableBackgroundReads = 15;
-const uint32_t kCountSemantics = 4;
+const uint32_t kCountSemantics = 5;
 
 }  // namespace harness
