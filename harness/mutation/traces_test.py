@@ -31,7 +31,7 @@ class TracesTest(unittest.TestCase):
 
     def test_a_stale_trace_of_the_core_or_the_node_breaks_the_rule(self):
         copy = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "t.textproto")
-        for name in ("votes_for_any_log", "node_never_holds_its_term"):
+        for name in ("votes_for_any_log", "pre_voting_node_hides_its_term"):
             text = (TRACES / f"{name}.textproto").read_text()
             for changed, problem in (
                     (re.sub(r" term: ", r"\g<0>90", text), "do not apply"),
