@@ -99,6 +99,17 @@ const std::string& Operations::ContextOf(const raft::ConfChangeV2& change) {
   return contexts_[name] = workload_.change_context(bare, draw);
 }
 
+const Operation& Operations::Probe(uint64_t number) {
+  if (probes_.contains(number)) return probes_[number];
+  const std::string name = fmt::format("probe {}", number);
+  Draw draw(seed_ + number, 1, number);
+  return probes_[number] = {.is_query = true,
+                            .name = name,
+                            .bytes = stored_.contains(name)
+                                         ? stored_[name]
+                                         : workload_.query(draw)};
+}
+
 uint64_t Operations::AddRequest(std::string_view bytes,
                                 std::vector<std::string>& stored) {
   uint64_t number = stored_.size() + 1;
@@ -142,6 +153,8 @@ std::vector<std::string> Operations::Store() const {
   for (const Operation& operation : operations_) {
     draws.push_back(operation.name + kSeparator + operation.bytes);
   }
+  for (const auto& [number, probe] : probes_)
+    draws.push_back(probe.name + kSeparator + probe.bytes);
   for (const auto& [name, context] : contexts_) {
     draws.push_back(fmt::format("{}{}{}", name, kSeparator, context));
   }

@@ -54,6 +54,10 @@ class Operations {
   // REQUIRES: the workload has `change_context`.
   const std::string& ContextOf(const raft::ConfChangeV2& change);
 
+  // Returns the `number`th query by which a check compares two states. No
+  // client sends it. REQUIRES: the workload has `query`.
+  const Operation& Probe(uint64_t number);
+
   std::string Describe(const Operation& operation) const;
   bool equal_bytes() const { return equal_bytes_; }
   const std::deque<Operation>& all() const { return operations_; }
@@ -75,6 +79,7 @@ class Operations {
   std::map<std::string, std::string> stored_;
   std::map<std::string, std::string> contexts_;  // By the name of the draw.
   std::deque<Operation> operations_;
+  std::map<uint64_t, Operation> probes_;
   std::map<uint64_t, First> firsts_;
   std::map<uint64_t, uint64_t> sequences_;  // By client.
   uint64_t now_ = 0;

@@ -8,7 +8,7 @@
 #include <utility>
 #include <variant>
 
-#include "harness/backends/node/checks/diagnosis.h"
+#include "harness/backends/node/checks/late_snapshot.h"
 #include "harness/backends/node/events.h"
 #include "harness/backends/node/operations.h"
 #include "harness/backends/node/preemption.h"
@@ -261,34 +261,18 @@ raft::StateMachine::Picture CheckedMachine::TakePicture() {
   MaybeThrow("TakePicture");
   snapshot_position_ = instance_.position;
   run_.events.NoteCall("Node {} calls TakePicture.", instance_.node);
-  std::string at_once = Guarded("TakePicture or its function", [&] {
-    return BytesOf(instance_.machine->TakePicture()).value_or("");
-  });
+  raft::Result<std::string> at_once =
+      Guarded("TakePicture or its function",
+              [&] { return BytesOf(instance_.machine->TakePicture()); });
   return Observed(
       Guarded("TakePicture", [&] { return instance_.machine->TakePicture(); }),
       std::move(at_once));
 }
 
-// `at_once` was written at TakePicture, and `later` from the picture taken
-// then. A state machine that writes different bytes for one state is not judged
-// here.
-void CheckedMachine::CheckNotAliased(const WrittenSnapshot& written,
-                                     const std::string& at_once,
-                                     const std::string& later) {
-  if (later == at_once || written.position == instance_.position ||
-      !AliasesState(run_.workload, run_.oracle.log(), written)) {
-    return;
-  }
-  run_.events.Violate(kReplicasMatchReference, kAliasedSnapshot.key,
-                      "{} writes the snapshot {}, but its state at "
-                      "TakePicture was {}. {}",
-                      Name(), Excerpt(later), Excerpt(at_once),
-                      kAliasedSnapshot.text);
-}
-
 // Keeps the form of the picture, because the node treats the two differently.
-raft::StateMachine::Picture CheckedMachine::Observed(Picture picture,
-                                                     std::string at_once) {
+// `at_once` is from another picture of the same state.
+raft::StateMachine::Picture CheckedMachine::Observed(
+    Picture picture, raft::Result<std::string> at_once) {
   const bool is_whole = std::holds_alternative<Bytes>(picture);
   const WrittenSnapshot written = {.snapshot = {},
                                    .position = instance_.position,
@@ -318,11 +302,13 @@ raft::StateMachine::Picture CheckedMachine::Observed(Picture picture,
       *first = *bytes;
       last_written_ = {written.position, bytes->size()};
       run_.NoteSnapshot(instance_.node, bytes->size());
-      run_.oracle.Wrote(written, *bytes);
+      const WrittenSnapshot& late = run_.oracle.Wrote(written, *bytes);
       run_.events.NoteCall("Node {} writes a snapshot of {} bytes.",
                            instance_.node, bytes->size());
-      Guarded("TakePicture",
-              [&] { CheckNotAliased(written, at_once, *bytes); });
+      Guarded("TakePicture", [&] {
+        if (at_once)
+          CheckLateSnapshot(run_, Name(), late, position(), *at_once);
+      });
     } else if (*first != *bytes) {
       run_.events.Violate(kNoMachineFailure, "snapshot_varies",
                           "a snapshot's function on {} writes other bytes "

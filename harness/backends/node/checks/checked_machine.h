@@ -106,9 +106,7 @@ class CheckedMachine final : public raft::StateMachine {
   void MaybeThrow(std::string_view method);
   template <typename Call>
   auto Guarded(std::string_view method, const Call& call);
-  void CheckNotAliased(const WrittenSnapshot& written,
-                       const std::string& at_once, const std::string& later);
-  Picture Observed(Picture picture, std::string at_once);
+  Picture Observed(Picture picture, raft::Result<std::string> at_once);
   raft::Result<void> Load(const raft::Snapshot& snapshot, bool in_pieces);
 
   RunState& run_;

@@ -1,9 +1,7 @@
 #include "harness/backends/node/checks/diagnosis.h"
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
-#include <exception>
 #include <memory>
 #include <ranges>
 #include <span>
@@ -56,6 +54,11 @@ constexpr Finding kIncompleteSnapshot = {
     "Cause: state is missing from the snapshot. Save every field in "
     "TakePicture, or rebuild it in Restore. The iteration order of a hash "
     "container is state too"};
+constexpr Finding kAliasedSnapshot = {
+    "snapshot_aliases_state",
+    "Cause: the snapshot includes commands from after TakePicture. The "
+    "function that TakePicture returns runs later, so it must own a copy of "
+    "the state"};
 constexpr Finding kKeepsView = {
     "keeps_view",
     "Cause: the state machine keeps a view or pointer into an argument, which "
@@ -86,10 +89,13 @@ constexpr size_t kInstances = 4;
 
 using CallSpan = std::span<const MachineCall>;
 
-bool HasSameBytes(std::string a, std::string b) {
-  std::ranges::sort(a);
-  std::ranges::sort(b);
-  return a == b;
+std::string SortedBytes(std::string bytes) {
+  std::ranges::sort(bytes);
+  return bytes;
+}
+
+bool HasSameBytes(const std::string& a, const std::string& b) {
+  return SortedBytes(a) == SortedBytes(b);
 }
 
 std::vector<std::string_view> SortedNumbers(std::string_view text) {
@@ -119,15 +125,8 @@ CallSpan CallsBefore(const WrittenSnapshot& written) {
   return std::span(*written.writer).first(written.calls);
 }
 
-// An experiment may make calls that the run did not. Their exceptions are
-// results, and must not replace the violation.
-template <typename Function>
-std::string ResultOf(const Function& function) {
-  try {
-    return function();
-  } catch (const std::exception& exception) {
-    return std::string("exception: ") + exception.what();
-  }
+std::string SnapshotOf(raft::StateMachine& machine) {
+  return BytesOf(machine.TakePicture()).value_or("");
 }
 
 // Makes new instances and repeats calls on them.
@@ -175,22 +174,34 @@ class Repeater {
     return agreed;
   }
 
-  std::optional<std::string> SnapshotAfter(CallSpan calls) const {
-    return Agreed(calls, SnapshotOf);
+  // What instances with the same calls write.
+  struct Snapshots {
+    std::string one;
+    bool order_varies = false;
+    bool content_varies = false;  // Not only the order of the bytes does.
+  };
+
+  Snapshots SnapshotsAfter(CallSpan calls) const {
+    Snapshots seen;
+    bool is_first = true;
+    seen.content_varies = !Agreed(calls, [&](raft::StateMachine& machine) {
+      const std::string bytes = SnapshotOf(machine);
+      if (std::exchange(is_first, false)) seen.one = bytes;
+      seen.order_varies |= bytes != seen.one;
+      return SortedBytes(bytes);
+    });
+    return seen;
   }
 
-  // True if `observe` or a snapshot depends on how long the arguments live.
-  bool NeedsArguments(CallSpan calls, const Observer& observe) const {
-    return std::ranges::any_of(
-        std::array<Observer, 2>{observe, SnapshotOf}, [&](const Observer& one) {
-          const std::optional<std::string> agreed = Agreed(calls, one);
-          const MachinePtr machine = NewMachine(workload_);
-          ShortLivedArguments caller(*machine);
-          return agreed && *agreed != ResultOf([&] {
-                   Repeat(caller, calls);
-                   return one(*machine);
-                 });
-        });
+  // As Agreed, on one instance whose arguments end with their calls.
+  std::string WithShortLivedArguments(CallSpan calls,
+                                      const Observer& observe) const {
+    const MachinePtr machine = NewMachine(workload_);
+    ShortLivedArguments caller(*machine);
+    return ResultOf([&] {
+      Repeat(caller, calls);
+      return observe(*machine);
+    });
   }
 
   Pictures PicturesOf(const WrittenSnapshot& written) const {
@@ -227,10 +238,6 @@ class Repeater {
   }
 
  private:
-  static std::string SnapshotOf(raft::StateMachine& machine) {
-    return BytesOf(machine.TakePicture()).value_or("");
-  }
-
   const Workload& workload_;
   const CommittedLog& log_;
 };
@@ -252,11 +259,6 @@ class Experiments {
     return agreed.value_or("");
   }
   bool Agrees(CallSpan calls) { return Observe(calls) == correct_; }
-  // The other experiments have permanent arguments.
-  Finding Unrepeatable(CallSpan calls) const {
-    return repeater_.NeedsArguments(calls, mismatch_.observe) ? kKeepsView
-                                                              : kUnrepeatable;
-  }
 
   Finding Compare() {
     const MachineHistory& history = mismatch_.history;
@@ -277,7 +279,13 @@ class Experiments {
   // Removes parts of the wrong instance's history until it agrees.
   Finding Explain(MachineHistory history) {
     const std::string wrong = Observe(history);
-    if (wrong == correct_) return Unrepeatable(history);
+    if (wrong == correct_) {
+      // The other experiments have permanent arguments.
+      return repeater_.WithShortLivedArguments(history, mismatch_.observe) ==
+                     correct_
+                 ? kUnrepeatable
+                 : kKeepsView;
+    }
     const bool reordered = IsReordering(wrong, correct_);
     for (;;) {
       std::erase_if(history, [](const MachineCall& call) {
@@ -304,9 +312,13 @@ class Experiments {
     const WrittenSnapshot& written = *since.front().restored;
     const Repeater::Pictures pictures = repeater_.PicturesOf(written);
     if (AgreesWith(pictures.first, since)) {
-      const bool aliased = AgreesWith(pictures.second, since) &&
-                           !AgreesWith(pictures.late, since);
-      return aliased ? kAliasedSnapshot : Unrepeatable(CallsBefore(written));
+      if (AgreesWith(pictures.second, since) &&
+          !AgreesWith(pictures.late, since)) {
+        return kAliasedSnapshot;
+      }
+      const std::string from_views =
+          repeater_.WithShortLivedArguments(CallsBefore(written), SnapshotOf);
+      return AgreesWith(from_views, since) ? kUnrepeatable : kKeepsView;
     }
     return reordered ? kReorderedResult : ExplainRestore(since);
   }
@@ -321,28 +333,32 @@ class Experiments {
   }
 
   // Restores the snapshot into a new instance and into a used one, which is in
-  // the writer's state, and compares the snapshots that they then write.
+  // the writer's state, and compares the snapshots that they then write. The
+  // bytes only select a cause. A few instances may agree on their order by
+  // chance, so no cause rests on it.
   Finding ExplainRestore(CallSpan since) {
     const WrittenSnapshot& written = *since.front().restored;
     const CallSpan before = CallsBefore(written);
     const std::string read(written.snapshot.data.view());
-    const auto of_new = repeater_.SnapshotAfter(since.first(1));
+    const auto of_writer = repeater_.SnapshotsAfter(before);
+    const auto of_new = repeater_.SnapshotsAfter(since.first(1));
     const auto of_used =
-        repeater_.SnapshotAfter(Joined(before, since.first(1)));
-    if (!of_new || !of_used || repeater_.SnapshotAfter(before) != read) {
+        repeater_.SnapshotsAfter(Joined(before, since.first(1)));
+    if (of_writer.content_varies || of_new.content_varies ||
+        of_used.content_varies || !HasSameBytes(of_writer.one, read)) {
       return kRestoredDiffers;
     }
-    if (!HasSameBytes(*of_new, *of_used)) {
-      return std::max(of_new->size(), of_used->size()) > read.size()
+    if (!HasSameBytes(of_new.one, of_used.one)) {
+      return std::max(of_new.one.size(), of_used.one.size()) > read.size()
                  ? kRestoreKeepsInitialState
                  : kRestoreSkipsState;
     }
-    if (*of_new == read ||
-        (*of_new == *of_used && Agrees(Joined(before, since)))) {
+    if (of_new.one == read || Agrees(Joined(before, since)))
       return kIncompleteSnapshot;
-    }
-    return IsReordering(*of_new, read) ? kReorderedSnapshot
-                                       : kRestoreLosesState;
+    if (!IsReordering(of_new.one, read)) return kRestoreLosesState;
+    return of_writer.order_varies || of_new.order_varies || of_used.order_varies
+               ? kRestoredDiffers
+               : kReorderedSnapshot;
   }
 
   const Repeater& repeater_;
@@ -365,13 +381,6 @@ std::string ObserveAfter(const Workload& workload, const CommittedLog& log,
   const MachinePtr machine = NewMachine(workload);
   Repeater(workload, log).Repeat(*machine, history);
   return observe(*machine);
-}
-
-bool AliasesState(const Workload& workload, const CommittedLog& log,
-                  const WrittenSnapshot& written) {
-  const Repeater::Pictures pictures =
-      Repeater(workload, log).PicturesOf(written);
-  return pictures.first == pictures.second && pictures.late != pictures.first;
 }
 
 }  // namespace harness::node_sim

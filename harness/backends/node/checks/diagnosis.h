@@ -2,6 +2,7 @@
 // repeating parts of its history on new instances.
 #pragma once
 
+#include <exception>
 #include <functional>
 #include <optional>
 #include <string>
@@ -36,11 +37,16 @@ struct Finding {
   std::string_view text;
 };
 
-inline constexpr Finding kAliasedSnapshot = {
-    "snapshot_aliases_state",
-    "Cause: the snapshot includes commands from after TakePicture. The "
-    "function that TakePicture returns runs later, so it must own a copy of "
-    "the state"};
+// An experiment may make calls that the run did not. Their exceptions are
+// results, and must not replace the violation.
+template <typename Function>
+std::string ResultOf(const Function& function) {
+  try {
+    return function();
+  } catch (const std::exception& exception) {
+    return std::string("exception: ") + exception.what();
+  }
+}
 
 Finding Diagnose(const Workload& workload, const CommittedLog& log,
                  const Mismatch& mismatch);
@@ -49,10 +55,5 @@ Finding Diagnose(const Workload& workload, const CommittedLog& log,
 std::string ObserveAfter(const Workload& workload, const CommittedLog& log,
                          const MachineHistory& history,
                          const Observer& observe);
-
-// Repeats the history of the snapshot's writer on a new instance. Returns true
-// if the calls after TakePicture change the bytes, and nothing else does.
-bool AliasesState(const Workload& workload, const CommittedLog& log,
-                  const WrittenSnapshot& written);
 
 }  // namespace harness::node_sim

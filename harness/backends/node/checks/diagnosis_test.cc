@@ -189,9 +189,6 @@ class Replicas {
     return *this;
   }
   Replicas& Transfer() { return TakePicture().Install(); }
-  bool Aliases() const {
-    return AliasesState(workload_, oracle_.log(), written_);
-  }
 
   // Succeeds if the violation has `key`, and `text` in its evidence.
   testing::AssertionResult Finds(std::string_view key, std::string_view text) {
@@ -260,8 +257,8 @@ TEST(Diagnosis, AFieldThatIsNotSavedIsNotTheFaultOfRestore) {
   for (const Bugs bugs : {Bugs{.omits_total = true},
                           Bugs{.omits_total = true, .skips_total = true},
                           Bugs{.omits_total = true,
-                               .skips_total = true,
-                               .reverses_items = true}}) {
+                          .skips_total = true,
+                          .reverses_items = true}}) {
     EXPECT_TRUE(AfterRestore(bugs, "total", "incomplete_snapshot",
                              "Cause: state is missing from the snapshot"));
   }
@@ -290,10 +287,6 @@ TEST(Diagnosis, AliasingNeedsACommandAfterThePicture) {
   EXPECT_TRUE(
       aliased.Query(2, "total")
           .Finds("snapshot_aliases_state", "Cause: the snapshot includes"));
-  EXPECT_TRUE(
-      Replicas({.aliases = true}).TakePicture().Commit(1, "a").Aliases());
-  EXPECT_FALSE(
-      Replicas({.stamps = true}).TakePicture().Commit(1, "a").Aliases());
   EXPECT_TRUE(AfterRestore({.resets_total = true, .aliases = true}, "total",
                            "restore_loses_state", "Cause:"));
 }

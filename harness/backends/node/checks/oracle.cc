@@ -285,7 +285,8 @@ std::string Oracle::Query(Instance& instance, const Operation& query) {
   return result;
 }
 
-void Oracle::Wrote(WrittenSnapshot written, std::string_view bytes) {
+const WrittenSnapshot& Oracle::Wrote(WrittenSnapshot written,
+                                     std::string_view bytes) {
   const MachineHistory& writer = *written.writer;
   last_call_ = {
       .history = &writer,
@@ -300,8 +301,8 @@ void Oracle::Wrote(WrittenSnapshot written, std::string_view bytes) {
   if (const raft::ConfState* const members = MembersAt(written.position))
     written.snapshot.conf_state = *members;
   written.snapshot.data = raft::Payload(bytes);
-  snapshots_.push_back(std::move(written));
   results_.AddSnapshot(bytes.size());
+  return snapshots_.emplace_back(std::move(written));
 }
 
 const WrittenSnapshot* Oracle::Find(const Instance& instance,

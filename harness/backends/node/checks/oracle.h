@@ -80,7 +80,7 @@ class Oracle {
   void Restore(Instance& instance, const raft::Snapshot& snapshot,
                bool in_pieces);
   // Records the bytes of a snapshot that may be restored later.
-  void Wrote(WrittenSnapshot written, std::string_view bytes);
+  const WrittenSnapshot& Wrote(WrittenSnapshot written, std::string_view bytes);
 
   const CommittedLog& log() const { return log_; }
   ResultLog& results() { return results_; }
@@ -92,6 +92,7 @@ class Oracle {
   const Committed* EntryAt(const raft::EntryId& place) const;
   // The membership at a position; null before the first change.
   const raft::ConfState* MembersAt(size_t position) const;
+  std::string Describe(const Committed& committed) const;
 
  private:
   void NoteCall(const Instance& instance, const MachineCall& call);
@@ -105,7 +106,6 @@ class Oracle {
                               const raft::Snapshot& snapshot);
   std::string ExpectedResult(Instance& instance, const Operation& query);
   void RunCheck(Instance& instance, std::string_view after);
-  std::string Describe(const Committed& committed) const;
 
   const Workload& workload_;
   const Operations& operations_;

@@ -306,8 +306,7 @@ std::string StoredState::Observe(raft::StateMachine& machine) const {
   std::string seen;
   try {
     for (uint64_t i = 1; workload.query != nullptr && i <= kProbeQueries; ++i) {
-      Draw draw(run_.settings.setup.jitter_seed + i, 1, i);
-      seen += machine.Query(workload.query(draw)) + '\n';
+      seen += machine.Query(run_.operations.Probe(i).bytes) + '\n';
     }
     if (workload.check != nullptr) {
       seen += workload.check(machine) ? "check holds\n" : "check fails\n";
