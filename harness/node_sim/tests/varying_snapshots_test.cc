@@ -120,5 +120,12 @@ TEST(VaryingOrder, DoesNotChangeTheCause) {
   }
 }
 
+// The core fails to read its log in the round whose tick ends a call.
+TEST(CorrectRegistry, ADeadlineMayExpireWhileTheNodeFails) {
+  EXPECT_TRUE(ReplayTrace(
+      WorkloadOf<Registry>(),
+      "harness/node_sim/tests/testdata/deadline_after_failed_read.textproto"));
+}
+
 }  // namespace
 }  // namespace harness::registry

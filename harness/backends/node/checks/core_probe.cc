@@ -155,12 +155,14 @@ bool CoreProbe::Reopen() {
 }
 
 void CoreProbe::Stepping(DriverInput input, const raft::Message* message) {
-  if (!Reopen()) return;
+  const bool is_open = Reopen();
+  // Deadlines also expire in the round in which the core has failed.
+  if (input == DriverInput::kTick) facts_.CountTick();
+  if (!is_open) return;
   NodeMember& member = run_.member(id_);
   if (input == DriverInput::kTick) {
     step_.ticks = 1;
     ticked_ = true;
-    facts_.CountTick();
     member.missed_ticks() -= std::min<uint64_t>(member.missed_ticks(), 1);
   } else if (input == DriverInput::kHear) {
     output_.NoteHeard({&driver_->answers().front(), 1});
