@@ -6,6 +6,7 @@
 #include <charconv>
 #include <utility>
 
+#include "harness/backends/node/result_text.h"
 #include "harness/world/printable.h"
 #include "invariants/keys/message_key.h"
 #include "raft/base/check.h"
@@ -185,23 +186,6 @@ std::string KeyOfException(std::string_view method, std::string_view message) {
       fmt::format("exception in {}: {}", method,
                   invariants::WithoutNumbers(masked).substr(0, kBytesMax));
   return key.substr(0, key.find_last_not_of(": ") + 1);
-}
-
-std::string Excerpt(std::string_view bytes) {
-  constexpr size_t kBytesMax = 80;
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string text = "\"";
-  for (const char byte : bytes.substr(0, kBytesMax)) {
-    if (byte >= ' ' && byte <= '~' && byte != '"' && byte != '\\') {
-      text += byte;
-    } else {
-      const auto code = static_cast<uint8_t>(byte);
-      text += {'\\', 'x', kDigits[code / 16], kDigits[code % 16]};
-    }
-  }
-  text += '"';
-  if (bytes.size() <= kBytesMax) return text;
-  return fmt::format("{}... ({} bytes)", text, bytes.size());
 }
 
 }  // namespace harness::node_sim

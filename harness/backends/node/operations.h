@@ -85,9 +85,6 @@ class Operations {
   uint64_t now_ = 0;
 };
 
-// Returns `bytes` in quotes, escaped, and shortened if they are long.
-std::string Excerpt(std::string_view bytes);
-
 // The Violation::key of an exception. Numbers, addresses, paths, quotations and
 // bytes beyond ASCII vary between runs, so they are masked.
 std::string KeyOfException(std::string_view method, std::string_view message);

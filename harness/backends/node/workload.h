@@ -2,12 +2,14 @@
 // docs/testing-your-state-machine.md has an example.
 #pragma once
 
+#include <concepts>
 #include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "harness/world/properties.h"
@@ -54,6 +56,26 @@ struct ClientOperation {
   std::optional<std::string_view> response;  // Absent: the outcome is unknown.
 };
 
+// The verdict of Workload::check: a bool, or the reason of a failure.
+class CheckResult {
+ public:
+  // NOLINTBEGIN(*-explicit-*): a check returns any of these.
+  template <std::convertible_to<bool> Holds>
+  CheckResult(const Holds& holds) : holds_(holds) {}
+  // The check holds if `reason` is empty.
+  CheckResult(std::string reason)
+      : holds_(reason.empty()), reason_(std::move(reason)) {}
+  CheckResult(const char* reason) : CheckResult(std::string(reason)) {}
+  operator bool() const { return holds_; }
+  // NOLINTEND(*-explicit-*)
+
+  const std::string& reason() const { return reason_; }
+
+ private:
+  bool holds_;
+  std::string reason_;
+};
+
 // A specification that the clients' history must be linearizable against.
 struct HistoryModel {
   const lin::Model* model = nullptr;  // Null: the history is not checked.
@@ -81,10 +103,12 @@ struct Workload {
   // Returns an argument for StateMachine::Query. Null: Query is never called.
   std::function<std::string(Draw&)> query = nullptr;
   // An invariant of the state, checked after every Apply and Restore.
-  std::function<bool(raft::StateMachine&)> check = nullptr;
+  std::function<CheckResult(raft::StateMachine&)> check = nullptr;
   // Return a command and a query as text. Null: reports show escaped bytes.
   std::function<std::string(std::string_view)> describe = nullptr;
   std::function<std::string(std::string_view)> describe_query = nullptr;
+  // Returns the `response` of a command or query as text. Null: escaped bytes.
+  std::function<std::string(const ClientOperation&)> describe_result = nullptr;
   // If true, clients resend commands, so a command can commit twice. The state
   // machine must then apply each command only once.
   bool retries = false;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/action/host.h"
+#include "harness/backends/node/result_text.h"
 #include "raft/base/payload.h"
 #include "raft/confchange/founding.h"
 
@@ -78,9 +79,9 @@ void CallRunner::CatchUp(LoneReplica& replica) {
     const std::string result = replica.Apply(entry);
     if (!run_.events.violated() || entry.type != raft::EntryType::kNormal)
       continue;
-    Describe(", and then apply again",
-             *run_.operations.Unwrap(entry.data.view()));
-    AddResult(result);
+    const Operation& command = *run_.operations.Unwrap(entry.data.view());
+    Describe(", and then apply again", command);
+    AddResult(command, result);
   }
 }
 
@@ -89,14 +90,16 @@ void CallRunner::Describe(std::string_view call, const Operation& operation) {
   text_ += fmt::format("{} {}", call, run_.operations.Describe(operation));
 }
 
-void CallRunner::AddResult(const std::string& result) {
+void CallRunner::AddResult(const Operation& operation,
+                           const std::string& result) {
   if (!run_.world->wants_notes) return;
   const auto& expected = run_.oracle.last_call().expected;
   if (run_.events.violated() && expected) {
-    text_ += fmt::format(": got {}, expected {}", Excerpt(result),
-                         Excerpt(*expected));
+    const ResultTexts texts =
+        Contrast(run_.workload, &operation, result, *expected);
+    text_ += fmt::format(": got {}, expected {}", texts.actual, texts.expected);
   } else if (!result.empty()) {
-    text_ += ": " + Excerpt(result);
+    text_ += ": " + ResultText(run_.workload, &operation, result);
   }
 }
 
@@ -121,7 +124,7 @@ bool CallRunner::Propose(const Action& action) {
   Append(command);
   const std::string result = current_->Apply(log_.back());
   run_.operations.Respond(command, result);
-  AddResult(result);
+  AddResult(command, result);
   return true;
 }
 
@@ -138,7 +141,7 @@ bool CallRunner::Retry(const Action& action) {
   Append(command);
   std::string result = witness_->Apply(log_.back());
   if (!run_.events.violated()) result = current_->Apply(log_.back());
-  AddResult(result);
+  AddResult(command, result);
   return true;
 }
 
@@ -150,7 +153,7 @@ bool CallRunner::Read(const Action& action) {
   Describe("query", query);
   const std::string result = current_->Query(query);
   run_.operations.Respond(query, result);
-  AddResult(result);
+  AddResult(query, result);
   return true;
 }
 
@@ -186,6 +189,8 @@ bool CallRunner::Restore(const Action& action) {
   const std::optional<raft::Snapshot> snapshot = current_->WritePicture();
   if (!snapshot) return true;
   current_ = is_new ? NewReplica() : std::move(lagging_);
+  if (action.key != 0 && current_->RestoresInPieces())
+    text_ += " with RestoreFrom";
   current_->Restore(*snapshot, /*in_pieces=*/action.key != 0);
   current_->WritePicture();  // Its own, from before it was left behind.
   CatchUp(*current_);

@@ -51,7 +51,7 @@ class CallRunner {
   std::unique_ptr<LoneReplica> NewReplica();
   void CatchUp(LoneReplica& replica);
   void Describe(std::string_view call, const Operation& operation);
-  void AddResult(const std::string& result);
+  void AddResult(const Operation& operation, const std::string& result);
 
   RunState& run_;
   std::vector<raft::Entry> log_;  // The entries that reach a state machine.

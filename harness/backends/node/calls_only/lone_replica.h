@@ -46,6 +46,9 @@ class LoneReplica {
   std::optional<size_t> picture_position() const;
   // Returns nothing without an unwritten picture, or after a violation.
   std::optional<raft::Snapshot> WritePicture();
+  bool RestoresInPieces() const {
+    return !run_.events.violated() && machine_ && machine_->RestoresInPieces();
+  }
   void Restore(const raft::Snapshot& snapshot, bool in_pieces);
 
  private:

@@ -5,6 +5,7 @@
 
 #include "harness/backends/node/checks/machine_history.h"
 #include "harness/backends/node/events.h"
+#include "harness/backends/node/result_text.h"
 #include "invariants/milestones.h"
 
 namespace harness::node_sim {
@@ -35,8 +36,10 @@ void CallResults::Succeeded(const SentCall& call, const raft::Answer& answer) {
 void CallResults::Respond(const SentCall& call, const raft::Answer& answer,
                           uint64_t position) {
   run_.operations.Respond(*call.operation, answer.value);
-  run_.events.Note("{}{}", TextPrefix(call.operation->command),
-                   Excerpt(answer.value));
+  if (run_.events.takes_notes()) {
+    run_.events.Note("{}{}", TextPrefix(call.operation->command),
+                     ResultText(run_.workload, call.operation, answer.value));
+  }
   run_.events.Report(run_.ledger.Answered(node_, call.id, position));
   World& world = *run_.world;
   const uint64_t client = call.operation->client();
@@ -64,11 +67,13 @@ void CallResults::CommandApplied(const SentCall& call,
                         node_, run_.operations.Describe(*call.operation),
                         answer.place.index, answer.place.term);
   } else if (answer.value != committed->result) {
+    const ResultTexts texts = Contrast(run_.workload, call.operation,
+                                       answer.value, committed->result);
     run_.events.Violate(kAnswersAreTrue, "node.other_result",
                         "node {} returns {} for entry {}, but the state "
                         "machine returned {}",
-                        node_, Excerpt(answer.value), answer.place.index,
-                        Excerpt(committed->result));
+                        node_, texts.actual, answer.place.index,
+                        texts.expected);
   } else {
     probe_.Acknowledged(
         {.client = call.operation->client(), .index = answer.place.index});
@@ -86,7 +91,9 @@ std::optional<size_t> CallResults::CheckQuery(const SentCall& call,
   run_.events.Violate(kAnswersAreTrue, "node.other_read",
                       "node {} answers a read with {} at index {}, which is "
                       "not what its state machine returned there",
-                      node_, Excerpt(answer.value), answer.place.index);
+                      node_,
+                      ResultText(run_.workload, call.operation, answer.value),
+                      answer.place.index);
   return std::nullopt;
 }
 

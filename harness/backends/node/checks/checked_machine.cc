@@ -12,6 +12,7 @@
 #include "harness/backends/node/events.h"
 #include "harness/backends/node/operations.h"
 #include "harness/backends/node/preemption.h"
+#include "harness/backends/node/result_text.h"
 #include "raft/base/payload.h"
 #include "raft/wire/conf_change_codec.h"
 
@@ -33,8 +34,10 @@ void PutAndOverwrite(const raft::StateMachine::Put& put,
 }  // namespace
 
 // Reports an exception of the workload's code, and returns an empty result.
+// `in_key` replaces `method` in the signature, which campaign stores keep.
 template <typename Call>
-auto CheckedMachine::Guarded(std::string_view method, const Call& call) {
+auto CheckedMachine::Guarded(std::string_view method, const Call& call,
+                             std::string_view in_key) {
   const Preemption::Shield shield;  // The workload may hold its own mutexes.
   std::string text = "an exception of an unknown type";
   std::string message;
@@ -53,7 +56,8 @@ auto CheckedMachine::Guarded(std::string_view method, const Call& call) {
     failed_ |= executor_.current() == WorkerId::kApply;
     throw std::runtime_error(std::string(kInjected));
   }
-  run_.events.Violate(kNoMachineFailure, KeyOfException(method, message),
+  run_.events.Violate(kNoMachineFailure,
+                      KeyOfException(in_key.empty() ? method : in_key, message),
                       "{} throws on {}, and an exception stops a node: {}",
                       method, Name(), text);
   return decltype(call())();
@@ -261,12 +265,17 @@ raft::StateMachine::Picture CheckedMachine::TakePicture() {
   MaybeThrow("TakePicture");
   snapshot_position_ = instance_.position;
   run_.events.NoteCall("Node {} calls TakePicture.", instance_.node);
-  raft::Result<std::string> at_once =
-      Guarded("TakePicture or its function",
-              [&] { return BytesOf(instance_.machine->TakePicture()); });
-  return Observed(
-      Guarded("TakePicture", [&] { return instance_.machine->TakePicture(); }),
-      std::move(at_once));
+  constexpr std::string_view kEither = "TakePicture or its function";
+  const auto take = [&] { return instance_.machine->TakePicture(); };
+  raft::Result<std::string> at_once;
+  {
+    const Preemption::Shield shield;
+    const Picture first = Guarded("TakePicture", take, kEither);
+    if (run_.events.violated()) return Observed({}, "");
+    at_once = Guarded(
+        "A snapshot's function", [&] { return BytesOf(first); }, kEither);
+  }
+  return Observed(Guarded("TakePicture", take), std::move(at_once));
 }
 
 // Keeps the form of the picture, because the node treats the two differently.
@@ -359,8 +368,10 @@ raft::Result<void> CheckedMachine::Load(const raft::Snapshot& snapshot,
   }
   failed_ = Fails(faults_.restore_fails, "Restore");
   if (failed_) return InjectedError();
-  Guarded("Restore",
-          [&] { run_.oracle.Restore(instance_, snapshot, in_pieces); });
+  const Preemption::Shield shield;
+  Guarded(
+      RestoreName(*instance_.machine, in_pieces),
+      [&] { run_.oracle.Restore(instance_, snapshot, in_pieces); }, "Restore");
   if (disk_error_) return std::unexpected(*disk_error_);
   snapshot_position_ = instance_.position;
   run_.NoteSnapshot(instance_.node, snapshot.data.size());

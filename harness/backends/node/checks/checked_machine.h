@@ -105,7 +105,8 @@ class CheckedMachine final : public raft::StateMachine {
   bool Fails(bool& fault, std::string_view method);
   void MaybeThrow(std::string_view method);
   template <typename Call>
-  auto Guarded(std::string_view method, const Call& call);
+  auto Guarded(std::string_view method, const Call& call,
+               std::string_view in_key = {});
   Picture Observed(Picture picture, raft::Result<std::string> at_once);
   raft::Result<void> Load(const raft::Snapshot& snapshot, bool in_pieces);
 

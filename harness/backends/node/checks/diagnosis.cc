@@ -15,74 +15,79 @@
 namespace harness::node_sim {
 namespace {
 
-constexpr Finding kNondeterministic = {
+constexpr KnownFinding kNondeterministic = {
     "nondeterministic",
     "Cause: the state machine is not deterministic. The same calls give "
     "different results on two new instances. Look for clocks, random numbers, "
     "addresses, and shared or uninitialized variables"};
-constexpr Finding kCommandsAlone = {
+constexpr KnownFinding kCommandsAlone = {
     "commands_alone",
     "Cause: these commands break the check by themselves, on a single instance "
     "and without any fault. The bug is in Apply or in the check"};
-constexpr Finding kRetry = {
+constexpr KnownFinding kRetry = {
     "retry_applied_twice",
     "Cause: a retried command took effect twice. A client may send a command "
     "again, so Apply must recognize the repeat, for example by its client and "
     "sequence number"};
-constexpr Finding kQueryWrites = {
+constexpr KnownFinding kQueryWrites = {
     "query_writes",
     "Cause: Query changes the state. The result is right if the earlier "
     "queries are left out. Query must only read"};
-constexpr Finding kRestoreKeepsState = {
+constexpr KnownFinding kRestoreKeepsState = {
     "restore_keeps_state",
     "Cause: Restore keeps part of the old state. Clear every container and "
     "cache before you load the snapshot"};
-constexpr Finding kRestoreKeepsInitialState = {
+constexpr KnownFinding kRestoreKeepsInitialState = {
     "restore_keeps_state",
     "Cause: Restore keeps part of the old state, and adds the snapshot to it. "
     "Clear every container, and assign every field"};
-constexpr Finding kRestoreSkipsState = {
+constexpr KnownFinding kRestoreSkipsState = {
     "restore_keeps_state",
     "Cause: Restore leaves part of the state unchanged. Look for a field that "
     "is saved but not restored"};
-constexpr Finding kRestoreLosesState = {
+constexpr KnownFinding kRestoreLosesState = {
     "restore_loses_state",
     "Cause: Restore loses or alters state that the snapshot contains. Look for "
     "a field that it resets, misreads or computes wrongly"};
-constexpr Finding kIncompleteSnapshot = {
+constexpr KnownFinding kIncompleteSnapshot = {
     "incomplete_snapshot",
     "Cause: state is missing from the snapshot. Save every field in "
     "TakePicture, or rebuild it in Restore. The iteration order of a hash "
     "container is state too"};
-constexpr Finding kAliasedSnapshot = {
+constexpr KnownFinding kAliasedSnapshot = {
     "snapshot_aliases_state",
     "Cause: the snapshot includes commands from after TakePicture. The "
     "function that TakePicture returns runs later, so it must own a copy of "
     "the state"};
-constexpr Finding kKeepsView = {
+constexpr KnownFinding kKeepsView = {
     "keeps_view",
     "Cause: the state machine keeps a view or pointer into an argument, which "
     "a node frees after the call. Copy the bytes, or keep the raft::Payload"};
-constexpr Finding kReorderedResult = {
+constexpr KnownFinding kReorderedResult = {
     "iteration_order",
     "Observation: after Restore, the result has the same items in another "
     "order. Look for a result that depends on iteration order, as that of a "
     "hash container, or for fields that Restore swaps"};
-constexpr Finding kReorderedSnapshot = {
+constexpr KnownFinding kReorderedSnapshot = {
     "iteration_order",
     "Observation: a restored instance behaves differently, and writes the "
     "snapshot's bytes in another order. Look for a result that depends on "
     "iteration order, or for a field that is swapped or not saved"};
-constexpr Finding kRestoredDiffers = {
+constexpr KnownFinding kRestoredDiffers = {
     "incomplete_snapshot",
     "Observation: an instance that restores the snapshot differs from the "
     "instance that wrote it. The snapshots of equal instances differ too, so "
     "their bytes do not show whether saving or restoring is wrong"};
-constexpr Finding kUnrepeatable = {
+constexpr KnownFinding kUnrepeatable = {
     "unrepeatable",
     "Observation: a new instance that gets the same calls of Apply, Query and "
     "Restore agrees with the reference. Look for state that TakePicture, "
     "Accepts or the check changes, or that does not come from the log"};
+
+constexpr std::string_view kPiecesMatter =
+    "Cause: RestoreFrom gives another state than Restore does with the same "
+    "bytes. Its pieces may end anywhere, also inside a record, and it must "
+    "replace the whole state";
 
 // An experiment runs on so many instances, so that chance rarely decides it.
 constexpr size_t kInstances = 4;
@@ -218,6 +223,10 @@ class Repeater {
     return pictures;
   }
 
+  bool RestoresInPieces() const {
+    return NewMachine(workload_)->RestoresInPieces();
+  }
+
   // True if a new instance returns the reference's results up to `position`.
   bool ResultsRecur(size_t position) const {
     const MachinePtr machine = NewMachine(workload_);
@@ -248,8 +257,9 @@ class Experiments {
       : repeater_(repeater), mismatch_(mismatch) {}
 
   Finding Run() {
-    const Finding finding = Compare();
-    return disagreed_ ? kNondeterministic : finding;
+    Finding finding = Compare();
+    if (disagreed_) return kNondeterministic;
+    return finding;
   }
 
  private:
@@ -297,8 +307,10 @@ class Experiments {
           [](const MachineCall& call) { return call.restored != nullptr; });
       if (last == history.rend()) return kNondeterministic;
       const CallSpan since(last.base() - 1, history.end());
-      if (Agrees(since))
-        return reordered ? kReorderedResult : kRestoreKeepsState;
+      if (Agrees(since)) {
+        return NameRestore(reordered ? kReorderedResult : kRestoreKeepsState,
+                           history, history.size() - since.size());
+      }
       // The writer of the snapshot may have been wrong already.
       MachineHistory inherited =
           Joined(CallsBefore(*last->restored), since.subspan(1));
@@ -320,7 +332,22 @@ class Experiments {
           repeater_.WithShortLivedArguments(CallsBefore(written), SnapshotOf);
       return AgreesWith(from_views, since) ? kUnrepeatable : kKeepsView;
     }
-    return reordered ? kReorderedResult : ExplainRestore(since);
+    return NameRestore(reordered ? kReorderedResult : ExplainRestore(since),
+                       since, 0);
+  }
+
+  // `finding` blames the Restore at `calls[at]`, which may be a RestoreFrom.
+  Finding NameRestore(Finding finding, CallSpan calls, size_t at) {
+    if (!calls[at].in_pieces) return finding;
+    MachineHistory whole(calls.begin(), calls.end());
+    whole[at].in_pieces = false;
+    if (Agrees(whole)) return {finding.key, std::string(kPiecesMatter)};
+    if (!repeater_.RestoresInPieces()) return finding;
+    constexpr std::string_view kName = "Restore";
+    for (size_t end = 0;
+         (end = finding.text.find(kName, end)) != std::string::npos;)
+      finding.text.insert(end += kName.size(), "From");
+    return finding;
   }
 
   // As Agrees(since), with other data in the snapshot.
@@ -336,7 +363,7 @@ class Experiments {
   // the writer's state, and compares the snapshots that they then write. The
   // bytes only select a cause. A few instances may agree on their order by
   // chance, so no cause rests on it.
-  Finding ExplainRestore(CallSpan since) {
+  KnownFinding ExplainRestore(CallSpan since) {
     const WrittenSnapshot& written = *since.front().restored;
     const CallSpan before = CallsBefore(written);
     const std::string read(written.snapshot.data.view());

@@ -34,7 +34,16 @@ struct Finding {
   // For the state machine's author. It starts with "Cause:" only if an
   // experiment has excluded the other causes, and otherwise with
   // "Observation:".
+  std::string text;
+};
+
+// A Finding as a constant.
+struct KnownFinding {
+  std::string_view key;
   std::string_view text;
+
+  // NOLINTNEXTLINE(*-explicit-*)
+  operator Finding() const { return {key, std::string(text)}; }
 };
 
 // An experiment may make calls that the run did not. Their exceptions are

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/backends/node/checks/diagnosis.h"
+#include "harness/backends/node/result_text.h"
 #include "harness/backends/node/workload_files.h"
 #include "raft/base/payload.h"
 
@@ -22,6 +23,7 @@ struct LateProbe {
   std::string name;
   Observer observe;
   std::optional<MachineCall> call = std::nullopt;  // For the history.
+  const Operation* operation = nullptr;
 };
 
 std::string DigestText(raft::StateMachine& machine) {
@@ -38,7 +40,7 @@ std::vector<LateProbe> LateProbes(RunState& run, size_t from, size_t to) {
     probes.push_back(
         {"the query " + run.operations.Describe(query),
          [&query](raft::StateMachine& one) { return one.Query(query.bytes); },
-         MachineCall{.position = from, .query = &query}});
+         MachineCall{.position = from, .query = &query}, &query});
   }
   if (workload.check != nullptr) {
     probes.push_back({"the check", [&workload](raft::StateMachine& one) {
@@ -52,7 +54,7 @@ std::vector<LateProbe> LateProbes(RunState& run, size_t from, size_t to) {
                       [&next](raft::StateMachine& one) {
                         return ApplyTo(one, next).value_or("an error");
                       },
-                      MachineCall{.position = at + 1}});
+                      MachineCall{.position = at + 1}, next.operation});
   }
   return probes;
 }
@@ -89,11 +91,13 @@ void CheckLateSnapshot(RunState& run, const std::string& writer,
       const Finding finding = Diagnose(
           run.workload, run.oracle.log(),
           {of_late.history, probe.observe, expected, actual, of_early.history});
+      const ResultTexts texts =
+          Contrast(run.workload, probe.operation, actual, expected);
       run.events.Violate(kReplicasMatchReference, finding.key,
                          "{} writes a snapshot after further commands. Once "
                          "it is restored, {} returns {}, but {} with the "
                          "snapshot written at once. {}",
-                         writer, probe.name, Excerpt(actual), Excerpt(expected),
+                         writer, probe.name, texts.actual, texts.expected,
                          finding.text);
       return;
     }

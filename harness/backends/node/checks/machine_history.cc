@@ -38,6 +38,13 @@ raft::Result<void> RestoreTo(raft::StateMachine& machine,
   return machine.RestoreFrom(head, data);
 }
 
+// The default of RestoreFrom calls Restore.
+std::string_view RestoreName(const raft::StateMachine& machine,
+                             bool in_pieces) {
+  if (!in_pieces) return "Restore";
+  return machine.RestoresInPieces() ? "RestoreFrom" : "Restore or RestoreFrom";
+}
+
 raft::Result<std::string> ApplyTo(raft::StateMachine& machine,
                                   const Committed& committed) {
   if (!committed.change) return machine.Apply(committed.entry);

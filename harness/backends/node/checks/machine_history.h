@@ -6,6 +6,7 @@
 #include <deque>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "harness/backends/node/operations.h"
@@ -62,6 +63,8 @@ raft::Result<std::string> ApplyTo(raft::StateMachine& machine,
 // Calls Restore, or RestoreFrom with small pieces.
 raft::Result<void> RestoreTo(raft::StateMachine& machine,
                              const raft::Snapshot& snapshot, bool in_pieces);
+// The function of `machine` that RestoreTo calls.
+std::string_view RestoreName(const raft::StateMachine& machine, bool in_pieces);
 // Returns the bytes that `picture` writes.
 raft::Result<std::string> BytesOf(const raft::StateMachine::Picture& picture);
 

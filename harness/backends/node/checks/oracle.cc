@@ -8,6 +8,8 @@
 #include <ranges>
 #include <utility>
 
+#include "harness/backends/node/result_text.h"
+#include "harness/world/printable.h"
 #include "raft/base/check.h"
 #include "raft/base/error.h"
 #include "raft/base/payload.h"
@@ -18,6 +20,7 @@ namespace {
 // A query may change a shadow as it changes the replica, and so hide the bug.
 // Shadows are therefore rebuilt, at a cost of this many applies per query.
 constexpr size_t kAppliesPerQuery = 16;
+constexpr size_t kReasonBytesMax = 1000;
 // The term of the entries that list the initial members.
 constexpr raft::Term kInitialMembersTerm = 1;
 
@@ -185,12 +188,21 @@ void Oracle::CheckOutcome(const Instance& instance, const Committed& known,
                   Describe(known), instance.node, finding);
 }
 
+std::string Oracle::Shown(const Operation* operation, std::string_view result,
+                          std::string_view expected) const {
+  return result == expected
+             ? ResultText(workload_, operation, result)
+             : Contrast(workload_, operation, result, expected).actual;
+}
+
 void Oracle::NoteApplied(const Instance& instance, const Committed& committed,
                          std::string_view result) {
+  if (!events_.takes_notes()) return;
   if (!committed.change) {
     events_.NoteCall("Node {} applies {}{} and gets {}.", instance.node,
                      Describe(committed),
-                     committed.is_repeat ? ", a repeat," : "", Excerpt(result));
+                     committed.is_repeat ? ", a repeat," : "",
+                     Shown(committed.operation, result, committed.result));
   } else if (committed.entry.term > kInitialMembersTerm) {
     events_.NoteCall(
         "Node {} applies {}{}.", instance.node, Describe(committed),
@@ -223,11 +235,13 @@ std::string Oracle::Apply(Instance& instance, Committed committed) {
     Mismatch mismatch = {*instance.history, observe, known.result, *result};
     if (known.is_repeat) mismatch.expected_after = CallsOfFirstReplica(known);
     const Finding finding = Explain(mismatch);
-    events_.Violate(
-        kReplicasMatchReference, finding.key,
-        "{} returns {} on {}, but {} on {}. {}", Describe(known),
-        Excerpt(*result), events_.Name(instance.node), Excerpt(known.result),
-        known.is_repeat ? "the first replica" : "the reference", finding.text);
+    const ResultTexts texts =
+        Contrast(workload_, known.operation, *result, known.result);
+    events_.Violate(kReplicasMatchReference, finding.key,
+                    "{} returns {} on {}, but {} on {}. {}", Describe(known),
+                    texts.actual, events_.Name(instance.node), texts.expected,
+                    known.is_repeat ? "the first replica" : "the reference",
+                    finding.text);
   }
   instance.history->push_back({.position = ++instance.position});
   if (workload_.check != nullptr) RunCheck(instance, Describe(known));
@@ -261,9 +275,11 @@ std::string Oracle::Query(Instance& instance, const Operation& query) {
   std::string result = instance.caller->Query(query.bytes);
   const std::string expected = ExpectedResult(instance, query);
   results_.Add(query, expected);
-  const std::string text = operations_.Describe(query);
-  events_.NoteCall("Node {} runs the query {} and gets {}.", instance.node,
-                   text, Excerpt(result));
+  if (events_.takes_notes()) {
+    events_.NoteCall("Node {} runs the query {} and gets {}.", instance.node,
+                     operations_.Describe(query),
+                     Shown(&query, result, expected));
+  }
   if (result != expected) {
     const auto observe = [&](raft::StateMachine& machine) {
       return machine.Query(query.bytes);
@@ -273,11 +289,12 @@ std::string Oracle::Query(Instance& instance, const Operation& query) {
       mismatch.expected_after = instance.shadow_history;
     }
     const Finding finding = Explain(mismatch);
+    const ResultTexts texts = Contrast(workload_, &query, result, expected);
     events_.Violate(kReplicasMatchReference, finding.key,
                     "the query {} returns {} on {}, but {} on the "
                     "reference after the same commands. {}",
-                    text, Excerpt(result), events_.Name(instance.node),
-                    Excerpt(expected), finding.text);
+                    operations_.Describe(query), texts.actual,
+                    events_.Name(instance.node), texts.expected, finding.text);
     results_.Name(query);
   }
   instance.history->push_back(call);
@@ -331,8 +348,10 @@ void Oracle::Restore(Instance& instance, const raft::Snapshot& snapshot,
                      bool in_pieces) {
   const WrittenSnapshot* const written = Find(instance, snapshot);
   if (written == nullptr) return;
-  events_.NoteCall("Node {} restores the snapshot at index {}: {}.",
+  const std::string_view method = RestoreName(*instance.machine, in_pieces);
+  events_.NoteCall("Node {} restores the snapshot at index {}{}: {}.",
                    instance.node, snapshot.index,
+                   method == "RestoreFrom" ? " with RestoreFrom" : "",
                    Excerpt(snapshot.data.view()));
   const MachineCall call = {.position = written->position,
                             .restored = written,
@@ -347,9 +366,9 @@ void Oracle::Restore(Instance& instance, const raft::Snapshot& snapshot,
       });
   if (!restored) {
     events_.Violate(kNoMachineFailure, "restore_error",
-                    "Restore on {} rejects the snapshot that the state "
+                    "{} on {} rejects the snapshot that the state "
                     "machine wrote at index {}: {}",
-                    events_.Name(instance.node), snapshot.index,
+                    method, events_.Name(instance.node), snapshot.index,
                     restored.error().Text());
     return;
   }
@@ -362,8 +381,13 @@ void Oracle::Restore(Instance& instance, const raft::Snapshot& snapshot,
 }
 
 void Oracle::RunCheck(Instance& instance, std::string_view after) {
+  if (events_.violated()) return;
+  std::string reason;
   try {
-    if (events_.violated() || workload_.check(*instance.machine)) return;
+    const CheckResult result = workload_.check(*instance.machine);
+    if (result) return;
+    if (!result.reason().empty())
+      reason = ": " + Printable(result.reason(), kReasonBytesMax);
   } catch (const std::exception& exception) {
     events_.Violate(
         kNoMachineFailure, KeyOfException("check", exception.what()),
@@ -381,8 +405,8 @@ void Oracle::RunCheck(Instance& instance, std::string_view after) {
                                     .actual = "fails",
                                     .expected_is_claim = true});
   events_.Violate(kWorkloadCheck, finding.key,
-                  "the check fails on {} after {}. {}",
-                  events_.Name(instance.node), after, finding.text);
+                  "the check fails on {} after {}{}. {}",
+                  events_.Name(instance.node), after, reason, finding.text);
 }
 
 }  // namespace harness::node_sim

@@ -102,6 +102,8 @@ class Oracle {
                     const raft::MembershipChange& change);
   void NoteApplied(const Instance& instance, const Committed& committed,
                    std::string_view result);
+  std::string Shown(const Operation* operation, std::string_view result,
+                    std::string_view expected) const;
   const WrittenSnapshot* Find(const Instance& instance,
                               const raft::Snapshot& snapshot);
   std::string ExpectedResult(Instance& instance, const Operation& query);

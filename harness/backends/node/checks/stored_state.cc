@@ -9,35 +9,36 @@
 #include <utility>
 
 #include "harness/backends/node/image_tally.h"
+#include "harness/backends/node/result_text.h"
 #include "raft/base/fingerprint.h"
 #include "raft/cluster/node/identity_file.h"
 
 namespace harness::node_sim {
 namespace {
 
-constexpr Finding kAppliedTwice = {
+constexpr KnownFinding kAppliedTwice = {
     .key = "applied_twice_after_restart",
     .text =
         "Cause: a command is applied twice after a restart, because the "
         "state survives without its index. Store the index in every Apply, "
         "Changed "
         "and Restore, and return it from DurableIndex"};
-constexpr Finding kIndexApart = {
+constexpr KnownFinding kIndexApart = {
     .key = "index_apart_from_data",
     .text =
         "Cause: the index is stored apart from the data, so a restart "
         "repeats or skips commands. Write both in one atomic step"};
-constexpr Finding kIndexNotDurable = {
+constexpr KnownFinding kIndexNotDurable = {
     .key = "index_not_durable",
     .text =
         "Cause: the index was reported before it was durable. FlushState "
         "must fsync the files, and the directory of a new or renamed file"};
-constexpr Finding kHalfRestored = {
+constexpr KnownFinding kHalfRestored = {
     .key = "half_finished_restore",
     .text =
         "Cause: Restore was left half-finished, but the state has the "
         "snapshot's index. Store that index last, after the data is durable"};
-constexpr Finding kReopenedDiffers = {
+constexpr KnownFinding kReopenedDiffers = {
     .key = "reopened_state_differs",
     .text =
         "Observation: the reopened state is none that it has had before. "
@@ -62,6 +63,7 @@ raft::Result<Instance> StoredState::Open() {
   disk_.ShieldState();
   if (!machine) return std::unexpected(machine.error());
   index_ = (*machine)->DurableIndex().value_or(0);
+  in_pieces_ = (*machine)->RestoresInPieces();
   Instance instance = run_.oracle.InstanceOf(node_, *std::move(machine));
   instance.position = run_.oracle.PositionAt(index_);
   *instance.history = HistoryAt(index_);
@@ -110,8 +112,12 @@ raft::Result<std::string> StoredState::Write(const MachineCall& call,
   if (call.restored != nullptr) {
     restores_[index] = {.call = call, .from = from};
     run_.events.Reach(invariants::Milestone::kStateOnDiskRestored);
-    return Perform(perform, fmt::format("Restore at index {}", index),
-                   kThoroughCrashes);
+    return Perform(
+        perform,
+        fmt::format("{} at index {}",
+                    call.in_pieces && in_pieces_ ? "RestoreFrom" : "Restore",
+                    index),
+        kThoroughCrashes);
   }
   const bool is_command = !run_.oracle.log()[call.position - 1].change;
   size_t crashes = RandomForCall().Below(8 + call.position) == 0 ? 1 : 0;
@@ -245,8 +251,8 @@ void StoredState::CheckOpened(const raft::Result<MachinePtr>& machine,
 void StoredState::CheckData(raft::StateMachine& machine, raft::Index index,
                             const Crash& crash) {
   const bool has_index = machine.DurableIndex().has_value();
-  const std::string actual = Observe(machine);
-  const std::string expected = ExpectedAt(index);
+  const Results actual = Observe(machine);
+  const Results expected = ExpectedAt(index);
   // The oracle reports a state machine that is not deterministic.
   if (actual == expected || expected != ExpectedAt(index)) return;
   const CommittedLog& log = run_.oracle.log();
@@ -264,14 +270,16 @@ void StoredState::CheckData(raft::StateMachine& machine, raft::Index index,
                   fmt::format("its data is that of index {}", other),
                   lags ? kAppliedTwice : kIndexApart);
   }
-  const auto differs = std::ranges::mismatch(actual, expected).in1;
-  const size_t line = std::string_view(actual.begin(), differs).rfind('\n') + 1;
-  const auto show = [line](const std::string& text) {
-    return Excerpt(text.substr(line, text.find('\n', line) - line));
-  };
+  const auto [one, other] = std::ranges::mismatch(actual, expected);
+  const auto& [operation, result] = *one;
+  const ResultTexts texts =
+      Contrast(run_.workload, operation, result, other->second);
   Report(
       crash, index,
-      fmt::format("it returns {} instead of {}", show(actual), show(expected)),
+      fmt::format("it returns {} instead of {}{}", texts.actual, texts.expected,
+                  operation == nullptr
+                      ? ""
+                      : " for " + run_.operations.Describe(*operation)),
       is_restore && index == highest_ ? kHalfRestored : kReopenedDiffers);
 }
 
@@ -301,33 +309,41 @@ MachineHistory StoredState::HistoryAt(raft::Index index) const {
   return calls;
 }
 
-std::string StoredState::Observe(raft::StateMachine& machine) const {
+StoredState::Results StoredState::Observe(raft::StateMachine& machine) const {
   const Workload& workload = run_.workload;
-  std::string seen;
-  try {
-    for (uint64_t i = 1; workload.query != nullptr && i <= kProbeQueries; ++i) {
-      seen += machine.Query(run_.operations.Probe(i).bytes) + '\n';
-    }
-    if (workload.check != nullptr) {
-      seen += workload.check(machine) ? "check holds\n" : "check fails\n";
-    }
-    raft::Index index = highest_;
-    for (const Committed& committed : std::views::reverse(run_.oracle.log())) {
-      if (committed.change) continue;
-      raft::Entry entry = committed.entry;
-      entry.index = ++index;
-      seen += machine.Apply(entry).value_or("an error") + '\n';
-      if (index == highest_ + kProbeCommands) break;
-    }
-  } catch (const std::exception&) {
-    seen += "an exception";
+  Results seen;
+  for (uint64_t i = 1; workload.query != nullptr && i <= kProbeQueries; ++i) {
+    const Operation& query = run_.operations.Probe(i);
+    seen.emplace_back(&query,
+                      ResultOf([&] { return machine.Query(query.bytes); }));
+  }
+  if (workload.check != nullptr) {
+    seen.emplace_back(nullptr, ResultOf([&] {
+                        return workload.check(machine) ? "check holds"
+                                                       : "check fails";
+                      }));
+  }
+  raft::Index index = highest_;
+  for (const Committed& committed : std::views::reverse(run_.oracle.log())) {
+    if (committed.change) continue;
+    raft::Entry entry = committed.entry;
+    entry.index = ++index;
+    seen.emplace_back(committed.operation, ResultOf([&] {
+                        return machine.Apply(entry).value_or("an error");
+                      }));
+    if (index == highest_ + kProbeCommands) break;
   }
   return seen;
 }
 
-std::string StoredState::ExpectedAt(raft::Index index) const {
-  return ObserveAfter(run_.workload, run_.oracle.log(), HistoryAt(index),
-                      std::bind_front(&StoredState::Observe, this));
+StoredState::Results StoredState::ExpectedAt(raft::Index index) const {
+  Results seen;
+  ObserveAfter(run_.workload, run_.oracle.log(), HistoryAt(index),
+               [&](raft::StateMachine& machine) {
+                 seen = Observe(machine);
+                 return "";
+               });
+  return seen;
 }
 
 }  // namespace harness::node_sim

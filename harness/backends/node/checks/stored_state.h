@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "harness/backends/node/checks/diagnosis.h"
@@ -59,6 +60,9 @@ class StoredState {
     bool is_clean = false;  // It interrupted no call and lost no write.
   };
 
+  // By which states are compared. The check has no operation.
+  using Results = std::vector<std::pair<const Operation*, std::string>>;
+
   // As Instance::write.
   raft::Result<std::string> Write(const MachineCall& call, raft::Index index,
                                   const Instance::Call& perform);
@@ -78,8 +82,8 @@ class StoredState {
   // The calls that lead to the state at `index` without a crash.
   MachineHistory HistoryAt(raft::Index index) const;
   // Changes `machine`.
-  std::string Observe(raft::StateMachine& machine) const;
-  std::string ExpectedAt(raft::Index index) const;
+  Results Observe(raft::StateMachine& machine) const;
+  Results ExpectedAt(raft::Index index) const;
   raft::Index last_restore() const {
     return restores_.empty() ? 0 : restores_.rbegin()->first;
   }
@@ -93,6 +97,7 @@ class StoredState {
   raft::Index highest_ = 0;                   // Of any such call.
   raft::Index flushed_ = 0;
   uint64_t commands_ = 0;
+  bool in_pieces_ = false;  // The result of RestoresInPieces.
 };
 
 }  // namespace harness::node_sim
