@@ -76,8 +76,9 @@ struct RunState {
   uint64_t changes = 0;                  // How many were proposed.
   std::map<raft::Index, bool> accepted;  // The results of Accepts.
   uint64_t calls = 0;                    // How many the clients have made.
-  uint64_t begun = 0;   // All calls of a node, with retries and changes.
-  bool healed = false;  // The liveness phase is running.
+  uint64_t begun = 0;  // All calls of a node, with retries and changes.
+  uint64_t started_members = 0;  // Or instances without a node.
+  bool healed = false;           // The liveness phase is running.
   // The largest snapshot that each node has written or restored. It outlives a
   // process, because a state on disk restarts without a Restore.
   std::map<raft::NodeId, uint64_t> snapshot_bytes;

@@ -49,8 +49,9 @@ struct ScratchMachine {
 };
 
 raft::Result<MachinePtr> OpenScratch(
-    const std::shared_ptr<ScratchMachine>& scratch) {
-  raft::Result<MachinePtr> opened = scratch->files.OpenState();
+    const std::shared_ptr<ScratchMachine>& scratch,
+    const Environment& environment) {
+  raft::Result<MachinePtr> opened = scratch->files.OpenState(environment);
   if (!opened) return opened;
   scratch->machine = *std::move(opened);
   return MachinePtr(scratch, scratch->machine.get());
@@ -80,16 +81,20 @@ NodeStorage WorkloadFiles::StorageOf(FileOwner owner) {
   return {.make_files = make_files, .directory = directory};
 }
 
-raft::Result<MachinePtr> WorkloadFiles::OpenState() {
+raft::Result<MachinePtr> WorkloadFiles::OpenState(
+    const Environment& environment) {
   const NodeStorage storage = StorageOf(FileOwner::kState);
-  auto opened = TryToOpen(workload_.open, storage);
+  auto opened = [&] {
+    const WallClock::Call call(*environment.clock);
+    return TryToOpen(workload_.open, storage);
+  }();
   if (!opened) return std::unexpected(opened.error());
   if (workload_.real_folders && !is_scratch_ && CanCutPowerInRealFolders()) {
     opened_ = OwnFileWork([&] {
       return TryToCopy(storage.directory, {.finds_unwritten = true});
     });
   }
-  return MachinePtr(*std::move(opened));
+  return std::make_shared<TestedMachine>(*std::move(opened), environment);
 }
 
 void WorkloadFiles::RemoveState() {
@@ -98,9 +103,11 @@ void WorkloadFiles::RemoveState() {
   OwnFileWork([&] { std::filesystem::remove_all(directory); });
 }
 
-raft::Result<MachinePtr> WorkloadFiles::OpenCopy(SimFileSystem image) {
+raft::Result<MachinePtr> WorkloadFiles::OpenCopy(
+    SimFileSystem image, const Environment& environment) {
   return OpenScratch(
-      std::make_shared<ScratchMachine>(workload_, std::move(image)));
+      std::make_shared<ScratchMachine>(workload_, std::move(image)),
+      environment);
 }
 
 size_t WorkloadFiles::Record(const std::function<void()>& write,
@@ -112,13 +119,14 @@ size_t WorkloadFiles::Record(const std::function<void()>& write,
   return OwnFileWork([&] { return active->Finish(); });
 }
 
-raft::Result<MachinePtr> WorkloadFiles::OpenImage(const FolderImage& image) {
+raft::Result<MachinePtr> WorkloadFiles::OpenImage(
+    const FolderImage& image, const Environment& environment) {
   const auto copy =
       std::make_shared<ScratchMachine>(workload_, SimFileSystem());
   OwnFileWork([&] {
     WriteImage(copy->files.StorageOf(FileOwner::kState).directory, image);
   });
-  return OpenScratch(copy);
+  return OpenScratch(copy, environment);
 }
 
 std::optional<FolderImage> WorkloadFiles::ImageAfterKill() {
@@ -158,14 +166,16 @@ bool CanCutPowerInRealFolders() {
 
 std::string TakeFolderError() { return std::exchange(folder_error, {}); }
 
-MachinePtr NewMachine(const Workload& workload) {
+MachinePtr NewMachine(const Workload& workload,
+                      const Environment& environment) {
   if (workload.make != nullptr) {
-    MachinePtr machine = workload.make();
+    const WallClock::Call call(*environment.clock);
+    std::unique_ptr<raft::StateMachine> machine = workload.make();
     RAFT_CHECK(machine != nullptr, "Workload::make returned null");
-    return machine;
+    return std::make_shared<TestedMachine>(std::move(machine), environment);
   }
-  raft::Result<MachinePtr> opened =
-      OpenScratch(std::make_shared<ScratchMachine>(workload, SimFileSystem()));
+  raft::Result<MachinePtr> opened = OpenScratch(
+      std::make_shared<ScratchMachine>(workload, SimFileSystem()), environment);
   RAFT_CHECK(opened.has_value(),
              "Workload::open fails on an empty directory: {}",
              opened.error().Text());

@@ -10,15 +10,13 @@
 #include "harness/backends/node/folder_image.h"
 #include "harness/backends/node/folder_recorder.h"
 #include "harness/backends/node/node_disk.h"
+#include "harness/backends/node/tested_machine.h"
 #include "harness/backends/node/workload.h"
 #include "harness/world/disk/sim_file_system.h"
 #include "raft/base/error.h"
 #include "raft/cluster/state_machine.h"
 
 namespace harness::node_sim {
-
-// It may also own the disk of the state machine.
-using MachinePtr = std::shared_ptr<raft::StateMachine>;
 
 // Directories on a simulated disk, or in a temporary folder that it removes.
 // Errors of the real file system are exceptions, which TakeFolderError also
@@ -33,15 +31,17 @@ class WorkloadFiles {
   WorkloadFiles& operator=(const WorkloadFiles&) = delete;
 
   NodeStorage StorageOf(FileOwner owner);
-  raft::Result<MachinePtr> OpenState();
+  raft::Result<MachinePtr> OpenState(const Environment& environment);
   // Takes the state's directory away, durably. REQUIRES: it is not open.
   void RemoveState();
   // Opens a state machine on `image`.
-  raft::Result<MachinePtr> OpenCopy(SimFileSystem image);
+  raft::Result<MachinePtr> OpenCopy(SimFileSystem image,
+                                    const Environment& environment);
 
   // The next four are for real folders. An image is absent if the store's own
   // threads kept changing the folder.
-  raft::Result<MachinePtr> OpenImage(const FolderImage& image);
+  raft::Result<MachinePtr> OpenImage(const FolderImage& image,
+                                     const Environment& environment);
   // Calls `write`, and returns the number of copies that `recorder` has made
   // inside the call.
   size_t Record(const std::function<void()>& write,
@@ -70,7 +70,8 @@ bool CanCutPowerInRealFolders();
 std::string TakeFolderError();
 
 // Returns a state machine in its initial state, which belongs to no node.
-MachinePtr NewMachine(const Workload& workload);
+MachinePtr NewMachine(const Workload& workload,
+                      const Environment& environment = {});
 
 // Calls the workload's `open` or `open_log`. An exception or null is an error.
 template <typename Open, typename... Args>

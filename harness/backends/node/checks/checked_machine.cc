@@ -65,7 +65,9 @@ auto CheckedMachine::Guarded(std::string_view method, const Call& call,
 
 raft::Result<void> CheckedMachine::Open() {
   if (run_.workload.open == nullptr) {
-    instance_ = run_.oracle.NewInstance(instance_.node);
+    stored_.environment().Start();
+    instance_ =
+        run_.oracle.NewInstance(instance_.node, stored_.environment().get());
     if (!instance_.machine->DurableIndex()) return {};
     return raft::Fail(raft::ErrorCode::kBadConfig,
                       "a state machine with a DurableIndex needs "
@@ -321,7 +323,8 @@ raft::StateMachine::Picture CheckedMachine::Observed(
     } else if (*first != *bytes) {
       run_.events.Violate(kNoMachineFailure, "snapshot_varies",
                           "a snapshot's function on {} writes other bytes "
-                          "when it is called again",
+                          "when it is called again. Read the clock and fix the "
+                          "order of records in TakePicture",
                           Name());
     }
     return bytes;

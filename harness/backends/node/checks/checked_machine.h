@@ -73,7 +73,9 @@ class CheckedMachine final : public raft::StateMachine {
   raft::Result<void> FlushState() override;
   std::optional<raft::StateDigest> CurrentStateDigest() override;
 
-  raft::StateMachine* inner() const { return instance_.machine.get(); }
+  raft::StateMachine* inner() const {
+    return instance_.machine == nullptr ? nullptr : &instance_.machine->inner();
+  }
   // The result of DurableIndex at Open.
   const std::optional<raft::Index>& opened_at() const { return opened_at_; }
   // True after an injected failure that must stop the node.

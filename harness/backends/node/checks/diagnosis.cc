@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/backends/node/checks/environment_causes.h"
 #include "harness/backends/node/checks/short_lived_arguments.h"
 #include "harness/backends/node/workload_files.h"
 #include "raft/base/payload.h"
@@ -18,7 +19,8 @@ namespace {
 constexpr KnownFinding kNondeterministic = {
     "nondeterministic",
     "Cause: the state machine is not deterministic. The same calls give "
-    "different results on two new instances. Look for clocks, random numbers, "
+    "different results on two new instances. Look for a steady clock, random "
+    "numbers, "
     "addresses, and shared or uninitialized variables"};
 constexpr KnownFinding kCommandsAlone = {
     "commands_alone",
@@ -92,8 +94,6 @@ constexpr std::string_view kPiecesMatter =
 // An experiment runs on so many instances, so that chance rarely decides it.
 constexpr size_t kInstances = 4;
 
-using CallSpan = std::span<const MachineCall>;
-
 std::string SortedBytes(std::string bytes) {
   std::ranges::sort(bytes);
   return bytes;
@@ -126,14 +126,6 @@ MachineHistory Joined(CallSpan first, CallSpan second) {
   return calls;
 }
 
-CallSpan CallsBefore(const WrittenSnapshot& written) {
-  return std::span(*written.writer).first(written.calls);
-}
-
-std::string SnapshotOf(raft::StateMachine& machine) {
-  return BytesOf(machine.TakePicture()).value_or("");
-}
-
 // Makes new instances and repeats calls on them.
 class Repeater {
  public:
@@ -147,19 +139,6 @@ class Repeater {
   Repeater(const Workload& workload, const CommittedLog& log)
       : workload_(workload), log_(log) {}
 
-  // Errors are ignored: they show as a different observation.
-  void Repeat(raft::StateMachine& machine, CallSpan calls) const {
-    for (const MachineCall& call : calls) {
-      if (call.query != nullptr) {
-        machine.Query(call.query->bytes);
-      } else if (call.restored != nullptr) {
-        (void)RestoreTo(machine, call.restored->snapshot, call.in_pieces);
-      } else {
-        (void)ApplyTo(machine, log_[call.position - 1]);
-      }
-    }
-  }
-
   // Returns what `observe` returns after `calls`, or nothing if instances
   // disagree. They exist at the same time, so their addresses differ.
   std::optional<std::string> Agreed(CallSpan calls,
@@ -167,10 +146,9 @@ class Repeater {
     std::vector<MachinePtr> machines;
     std::optional<std::string> agreed;
     while (machines.size() < kInstances) {
-      raft::StateMachine& machine =
-          *machines.emplace_back(NewMachine(workload_));
+      TestedMachine& machine = *machines.emplace_back(NewMachine(workload_));
       std::string seen = ResultOf([&] {
-        Repeat(machine, calls);
+        RepeatCalls(log_, machine, calls);
         return observe(machine);
       });
       if (agreed && *agreed != seen) return std::nullopt;
@@ -204,7 +182,7 @@ class Repeater {
     const MachinePtr machine = NewMachine(workload_);
     ShortLivedArguments caller(*machine);
     return ResultOf([&] {
-      Repeat(caller, calls);
+      RepeatCalls(log_, caller, calls);
       return observe(*machine);
     });
   }
@@ -213,11 +191,12 @@ class Repeater {
     const MachinePtr machine = NewMachine(workload_);
     Pictures pictures;
     pictures.late = ResultOf([&] {
-      Repeat(*machine, CallsBefore(written));
+      RepeatCalls(log_, *machine, CallsBefore(written));
       pictures.first = SnapshotOf(*machine);
       pictures.second = SnapshotOf(*machine);
       const raft::StateMachine::Picture picture = machine->TakePicture();
-      Repeat(*machine, std::span(*written.writer).subspan(written.calls));
+      RepeatCalls(log_, *machine,
+                  std::span(*written.writer).subspan(written.calls));
       return BytesOf(picture).value_or("");
     });
     return pictures;
@@ -237,13 +216,8 @@ class Repeater {
         });
   }
 
-  // The calls that lead to `position` without a fault.
   MachineHistory Applies(size_t position, bool repeats) const {
-    MachineHistory calls;
-    for (size_t at = 0; at < position; ++at) {
-      if (repeats || !log_[at].is_repeat) calls.push_back({.position = at + 1});
-    }
-    return calls;
+    return AppliesUpTo(log_, position, repeats);
   }
 
  private:
@@ -398,6 +372,14 @@ class Experiments {
 
 Finding Diagnose(const Workload& workload, const CommittedLog& log,
                  const Mismatch& mismatch) {
+  if (auto cause = DiagnoseEnvironment(workload, log, mismatch.history,
+                                       mismatch.observe))
+    return *cause;
+  if (const auto& other = mismatch.expected_after) {
+    if (auto cause =
+            DiagnoseEnvironment(workload, log, *other, mismatch.observe))
+      return *cause;
+  }
   const Repeater repeater(workload, log);
   return Experiments(repeater, mismatch).Run();
 }
@@ -406,7 +388,7 @@ std::string ObserveAfter(const Workload& workload, const CommittedLog& log,
                          const MachineHistory& history,
                          const Observer& observe) {
   const MachinePtr machine = NewMachine(workload);
-  Repeater(workload, log).Repeat(*machine, history);
+  RepeatCalls(log, *machine, history);
   return observe(*machine);
 }
 

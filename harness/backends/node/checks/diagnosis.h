@@ -9,12 +9,12 @@
 #include <string_view>
 
 #include "harness/backends/node/checks/machine_history.h"
+#include "harness/backends/node/tested_machine.h"
 #include "harness/backends/node/workload.h"
-#include "raft/cluster/state_machine.h"
 
 namespace harness::node_sim {
 
-using Observer = std::function<std::string(raft::StateMachine&)>;
+using Observer = std::function<std::string(TestedMachine&)>;
 
 // After `history`, `observe` returned `actual` instead of `expected`.
 struct Mismatch {

@@ -43,8 +43,8 @@ std::vector<LateProbe> LateProbes(RunState& run, size_t from, size_t to) {
          MachineCall{.position = from, .query = &query}, &query});
   }
   if (workload.check != nullptr) {
-    probes.push_back({"the check", [&workload](raft::StateMachine& one) {
-                        return workload.check(one) ? "holds" : "fails";
+    probes.push_back({"the check", [&workload](TestedMachine& one) {
+                        return one.Check(workload) ? "holds" : "fails";
                       }});
   }
   probes.push_back({"CurrentStateDigest", DigestText});

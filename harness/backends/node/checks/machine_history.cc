@@ -51,6 +51,36 @@ raft::Result<std::string> ApplyTo(raft::StateMachine& machine,
   return machine.Changed(committed.entry, *committed.change);
 }
 
+void RepeatCalls(const CommittedLog& log, raft::StateMachine& machine,
+                 CallSpan calls) {
+  for (const MachineCall& call : calls) {
+    if (call.query != nullptr) {
+      machine.Query(call.query->bytes);
+    } else if (call.restored != nullptr) {
+      (void)RestoreTo(machine, call.restored->snapshot, call.in_pieces);
+    } else {
+      (void)ApplyTo(machine, log[call.position - 1]);
+    }
+  }
+}
+
+MachineHistory AppliesUpTo(const CommittedLog& log, size_t position,
+                           bool repeats) {
+  MachineHistory calls;
+  for (size_t at = 0; at < position; ++at) {
+    if (repeats || !log[at].is_repeat) calls.push_back({.position = at + 1});
+  }
+  return calls;
+}
+
+CallSpan CallsBefore(const WrittenSnapshot& written) {
+  return std::span(*written.writer).first(written.calls);
+}
+
+std::string SnapshotOf(raft::StateMachine& machine) {
+  return BytesOf(machine.TakePicture()).value_or("");
+}
+
 raft::Result<std::string> BytesOf(const raft::StateMachine::Picture& picture) {
   using raft::StateMachine;
   if (const auto* const whole = std::get_if<StateMachine::Bytes>(&picture)) {

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,6 +28,7 @@ struct MachineCall {
 };
 
 using MachineHistory = std::vector<MachineCall>;
+using CallSpan = std::span<const MachineCall>;
 
 // A command or membership change. Other entries never reach a state machine.
 struct Committed {
@@ -65,6 +67,16 @@ raft::Result<void> RestoreTo(raft::StateMachine& machine,
                              const raft::Snapshot& snapshot, bool in_pieces);
 // The function of `machine` that RestoreTo calls.
 std::string_view RestoreName(const raft::StateMachine& machine, bool in_pieces);
+// Makes `calls` again. Errors are ignored: they show in later results.
+void RepeatCalls(const CommittedLog& log, raft::StateMachine& machine,
+                 CallSpan calls);
+// The calls that lead to `position` without a fault.
+MachineHistory AppliesUpTo(const CommittedLog& log, size_t position,
+                           bool repeats);
+// The writer's calls before TakePicture.
+CallSpan CallsBefore(const WrittenSnapshot& written);
+// Takes a picture and writes it. An error gives no bytes.
+std::string SnapshotOf(raft::StateMachine& machine);
 // Returns the bytes that `picture` writes.
 raft::Result<std::string> BytesOf(const raft::StateMachine::Picture& picture);
 

@@ -8,6 +8,7 @@
 #include <ranges>
 #include <utility>
 
+#include "harness/backends/node/checks/environment_causes.h"
 #include "harness/backends/node/result_text.h"
 #include "harness/world/printable.h"
 #include "raft/base/check.h"
@@ -63,8 +64,9 @@ Instance Oracle::InstanceOf(raft::NodeId node, MachinePtr machine) {
           .history = &histories_.emplace_back()};
 }
 
-Instance Oracle::NewInstance(raft::NodeId node) {
-  Instance instance = InstanceOf(node, NewMachine(workload_));
+Instance Oracle::NewInstance(raft::NodeId node,
+                             const Environment& environment) {
+  Instance instance = InstanceOf(node, NewMachine(workload_, environment));
   if (!started_.insert(node).second) {
     events_.NoteCall("Node {} gets a new state machine.", node);
   }
@@ -181,6 +183,9 @@ void Oracle::CheckOutcome(const Instance& instance, const Committed& known,
         Diagnose(workload_, log_,
                  {*instance.history, observe, expected, actual, earlier})
             .text);
+  } else if (const auto cause =
+                 DiagnoseEnvironment(workload_, log_, earlier, observe)) {
+    finding = cause->text;
   }
   events_.Violate("membership_agrees", "node.other_outcome",
                   "{} has another outcome on node {} than on an earlier node. "
@@ -384,7 +389,7 @@ void Oracle::RunCheck(Instance& instance, std::string_view after) {
   if (events_.violated()) return;
   std::string reason;
   try {
-    const CheckResult result = workload_.check(*instance.machine);
+    const CheckResult result = instance.machine->Check(workload_);
     if (result) return;
     if (!result.reason().empty())
       reason = ": " + Printable(result.reason(), kReasonBytesMax);
@@ -395,8 +400,8 @@ void Oracle::RunCheck(Instance& instance, std::string_view after) {
         after, Excerpt(exception.what()));
     return;
   }
-  const auto observe = [this](raft::StateMachine& machine) {
-    return std::string(workload_.check(machine) ? "holds" : "fails");
+  const auto observe = [this](TestedMachine& machine) {
+    return std::string(machine.Check(workload_) ? "holds" : "fails");
   };
   const Finding finding = Diagnose(workload_, log_,
                                    {.history = *instance.history,

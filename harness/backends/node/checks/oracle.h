@@ -70,7 +70,7 @@ class Oracle {
   Oracle(const Workload& workload, const Operations& operations, Events& events)
       : workload_(workload), operations_(operations), events_(events) {}
 
-  Instance NewInstance(raft::NodeId node);
+  Instance NewInstance(raft::NodeId node, const Environment& environment = {});
   Instance InstanceOf(raft::NodeId node, MachinePtr machine);
 
   // These call the instance and check the result. `committed` has its entry,

@@ -1,13 +1,14 @@
 #include "harness/backends/node/checks/stored_state.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <exception>
 #include <functional>
 #include <ranges>
 #include <utility>
 
+#include "harness/backends/node/checks/environment_causes.h"
 #include "harness/backends/node/image_tally.h"
 #include "harness/backends/node/result_text.h"
 #include "raft/base/fingerprint.h"
@@ -58,8 +59,9 @@ constexpr size_t kNeighbours = 32;
 
 raft::Result<Instance> StoredState::Open() {
   if (highest_ > 0) CheckImage(disk_.Backup(), {.text = "its last crash"});
+  environment_.Start();
   disk_.ExposeState(/*records=*/false);
-  raft::Result<MachinePtr> machine = files_.OpenState();
+  raft::Result<MachinePtr> machine = files_.OpenState(environment_.get());
   disk_.ShieldState();
   if (!machine) return std::unexpected(machine.error());
   index_ = (*machine)->DurableIndex().value_or(0);
@@ -212,7 +214,7 @@ void StoredState::CheckImage(SimFileSystem image, const Crash& crash) {
   if (run_.events.violated()) return;
   if (run_.workload.real_folders)
     return CheckFolder(files_.ImageAfterKill(), crash);
-  CheckOpened(files_.OpenCopy(std::move(image)), crash);
+  CheckOpened(files_.OpenCopy(std::move(image), environment_.Copy()), crash);
 }
 
 void StoredState::CheckFolder(const std::optional<FolderImage>& image,
@@ -220,7 +222,7 @@ void StoredState::CheckFolder(const std::optional<FolderImage>& image,
   if (run_.events.violated()) return;
   CountImage(/*discarded=*/!image);
   if (!image) return;
-  CheckOpened(files_.OpenImage(*image), crash);
+  CheckOpened(files_.OpenImage(*image, environment_.Copy()), crash);
   if (const auto& found = run_.events.violation())
     KeepFailingImage(found->key, *image);
 }
@@ -248,14 +250,29 @@ void StoredState::CheckOpened(const raft::Result<MachinePtr>& machine,
   }
 }
 
-void StoredState::CheckData(raft::StateMachine& machine, raft::Index index,
+void StoredState::CheckData(TestedMachine& machine, raft::Index index,
                             const Crash& crash) {
   const bool has_index = machine.DurableIndex().has_value();
   const Results actual = Observe(machine);
   const Results expected = ExpectedAt(index);
   // The oracle reports a state machine that is not deterministic.
   if (actual == expected || expected != ExpectedAt(index)) return;
+  const auto [one, other] = std::ranges::mismatch(actual, expected);
+  const auto& [operation, result] = *one;
+  const ResultTexts texts =
+      Contrast(run_.workload, operation, result, other->second);
+  const std::string evidence = fmt::format(
+      "it returns {} instead of {}{}", texts.actual, texts.expected,
+      operation == nullptr ? ""
+                           : " for " + run_.operations.Describe(*operation));
   const CommittedLog& log = run_.oracle.log();
+  const auto observe = [this](TestedMachine& other_machine) {
+    return fmt::format(
+        "{}", fmt::join(std::views::values(Observe(other_machine)), "\n"));
+  };
+  if (const auto cause =
+          DiagnoseEnvironment(run_.workload, log, HistoryAt(index), observe))
+    return Report(crash, index, evidence, *cause);
   const size_t position = run_.oracle.PositionAt(index);
   const bool is_restore = restores_.contains(index) && !crash.is_clean;
   const size_t first =
@@ -270,17 +287,8 @@ void StoredState::CheckData(raft::StateMachine& machine, raft::Index index,
                   fmt::format("its data is that of index {}", other),
                   lags ? kAppliedTwice : kIndexApart);
   }
-  const auto [one, other] = std::ranges::mismatch(actual, expected);
-  const auto& [operation, result] = *one;
-  const ResultTexts texts =
-      Contrast(run_.workload, operation, result, other->second);
-  Report(
-      crash, index,
-      fmt::format("it returns {} instead of {}{}", texts.actual, texts.expected,
-                  operation == nullptr
-                      ? ""
-                      : " for " + run_.operations.Describe(*operation)),
-      is_restore && index == highest_ ? kHalfRestored : kReopenedDiffers);
+  Report(crash, index, evidence,
+         is_restore && index == highest_ ? kHalfRestored : kReopenedDiffers);
 }
 
 void StoredState::Report(const Crash& crash, raft::Index index,
@@ -309,7 +317,7 @@ MachineHistory StoredState::HistoryAt(raft::Index index) const {
   return calls;
 }
 
-StoredState::Results StoredState::Observe(raft::StateMachine& machine) const {
+StoredState::Results StoredState::Observe(TestedMachine& machine) const {
   const Workload& workload = run_.workload;
   Results seen;
   for (uint64_t i = 1; workload.query != nullptr && i <= kProbeQueries; ++i) {
@@ -319,7 +327,7 @@ StoredState::Results StoredState::Observe(raft::StateMachine& machine) const {
   }
   if (workload.check != nullptr) {
     seen.emplace_back(nullptr, ResultOf([&] {
-                        return workload.check(machine) ? "check holds"
+                        return machine.Check(workload) ? "check holds"
                                                        : "check fails";
                       }));
   }
@@ -337,13 +345,9 @@ StoredState::Results StoredState::Observe(raft::StateMachine& machine) const {
 }
 
 StoredState::Results StoredState::ExpectedAt(raft::Index index) const {
-  Results seen;
-  ObserveAfter(run_.workload, run_.oracle.log(), HistoryAt(index),
-               [&](raft::StateMachine& machine) {
-                 seen = Observe(machine);
-                 return "";
-               });
-  return seen;
+  const MachinePtr machine = NewMachine(run_.workload);
+  RepeatCalls(run_.oracle.log(), *machine, HistoryAt(index));
+  return Observe(*machine);
 }
 
 }  // namespace harness::node_sim

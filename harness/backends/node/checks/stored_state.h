@@ -17,6 +17,7 @@
 #include "harness/backends/node/checks/diagnosis.h"
 #include "harness/backends/node/checks/machine_history.h"
 #include "harness/backends/node/checks/oracle.h"
+#include "harness/backends/node/member_environment.h"
 #include "harness/backends/node/node_disk.h"
 #include "harness/backends/node/run_state.h"
 #include "harness/backends/node/workload_files.h"
@@ -45,6 +46,8 @@ class StoredState {
   raft::Result<void> Flush(Instance& instance);
   // The state is about to pass the change at `index`, which it has refused.
   void CheckRefusalIsDurable(raft::Index index);
+  // Also of a state in memory.
+  MemberEnvironment& environment() { return environment_; }
   // True if a disk fault may have made the state machine fail.
   bool disk_failed() const {
     return disk_.damage().state || disk_.damage().power_is_off;
@@ -75,14 +78,13 @@ class StoredState {
   void CheckImage(SimFileSystem image, const Crash& crash);
   void CheckFolder(const std::optional<FolderImage>& image, const Crash& crash);
   void CheckOpened(const raft::Result<MachinePtr>& machine, const Crash& crash);
-  void CheckData(raft::StateMachine& machine, raft::Index index,
-                 const Crash& crash);
+  void CheckData(TestedMachine& machine, raft::Index index, const Crash& crash);
   void Report(const Crash& crash, raft::Index index, std::string_view evidence,
               const Finding& finding);
   // The calls that lead to the state at `index` without a crash.
   MachineHistory HistoryAt(raft::Index index) const;
   // Changes `machine`.
-  Results Observe(raft::StateMachine& machine) const;
+  Results Observe(TestedMachine& machine) const;
   Results ExpectedAt(raft::Index index) const;
   raft::Index last_restore() const {
     return restores_.empty() ? 0 : restores_.rbegin()->first;
@@ -92,6 +94,7 @@ class StoredState {
   const raft::NodeId node_;
   NodeDisk& disk_;
   WorkloadFiles& files_;
+  MemberEnvironment environment_{run_};
   std::map<raft::Index, Restored> restores_;  // All that have begun.
   raft::Index index_ = 0;                     // Of the last call that began.
   raft::Index highest_ = 0;                   // Of any such call.

@@ -1,0 +1,19 @@
+// Finds out whether a result depends on the Environment of a state machine.
+#pragma once
+
+#include <optional>
+
+#include "harness/backends/node/checks/diagnosis.h"
+#include "harness/backends/node/checks/machine_history.h"
+#include "harness/backends/node/workload.h"
+
+namespace harness::node_sim {
+
+// Repeats `history` and the histories of the writers of its snapshots in other
+// environments. Returns the cause if that alone changes what `observe` returns.
+std::optional<Finding> DiagnoseEnvironment(const Workload& workload,
+                                           const CommittedLog& log,
+                                           CallSpan history,
+                                           const Observer& observe);
+
+}  // namespace harness::node_sim

@@ -1,0 +1,171 @@
+#include "harness/backends/node/clock/wall_clock.h"
+
+#include <gtest/gtest.h>
+#include <pthread.h>
+#include <semaphore.h>
+#include <sys/time.h>
+#include <time.h>
+
+#include <chrono>
+#include <condition_variable>
+#include <cstdint>
+#include <functional>
+#include <future>
+#include <mutex>
+#include <set>
+#include <shared_mutex>
+#include <thread>
+#include <vector>
+
+namespace harness::node_sim {
+namespace {
+
+using std::chrono::system_clock;
+using namespace std::chrono_literals;
+
+std::vector<system_clock::time_point> Readings(WallClock clock, size_t calls) {
+  std::vector<system_clock::time_point> times;
+  while (times.size() < calls) {
+    const WallClock::Call call(clock);
+    times.push_back(system_clock::now());
+  }
+  return times;
+}
+
+TEST(WallClock, TheSeedDeterminesEachJump) {
+  std::set<system_clock::time_point> starts;
+  for (uint64_t seed = 1; seed <= 20; ++seed) {
+    const auto times = Readings(WallClock(seed), 5000);
+    EXPECT_EQ(times, Readings(WallClock(seed), 5000));
+    for (size_t i = 1; i < times.size(); ++i)
+      ASSERT_GE(times[i] - times[i - 1], 1s);
+    EXPECT_LT(system_clock::to_time_t(times.back()), INT32_MAX);
+    starts.insert(times.front());
+  }
+  EXPECT_EQ(starts.size(), 20U);
+  const auto slow = Readings(WallClock(), 2);
+  EXPECT_EQ(slow[1] - slow[0], 1ms);
+}
+
+TEST(WallClock, EachFunctionShowsIt) {
+  const std::vector<std::function<time_t()>> readers = {
+      [] { return time(nullptr); },
+      [] {
+        timeval now = {};
+        gettimeofday(&now, nullptr);
+        return now.tv_sec;
+      },
+      [] {
+        timespec now = {};
+        (void)timespec_get(&now, TIME_UTC);
+        return now.tv_sec;
+      },
+      [] {
+        timespec now = {};
+        clock_gettime(CLOCK_REALTIME_COARSE, &now);
+        return now.tv_sec;
+      }};
+  const time_t expected = system_clock::to_time_t(Readings(WallClock(), 1)[0]);
+  for (const auto& read : readers) {
+    EXPECT_GT(read(), expected + 100'000'000);
+    WallClock clock;
+    const WallClock::Call call(clock);
+    EXPECT_EQ(read(), expected);
+  }
+}
+
+TEST(WallClock, OtherThreadsSeeTheRealTime) {
+  const auto before = system_clock::now();
+  WallClock clock;
+  const WallClock::Call call(clock);
+  EXPECT_LT(system_clock::now(), before);
+  EXPECT_GE(std::async(std::launch::async, system_clock::now).get(), before);
+}
+
+timespec AsTimespec(system_clock::time_point time) {
+  const int64_t count =
+      std::chrono::nanoseconds(time.time_since_epoch()).count();
+  return {.tv_sec = count / 1'000'000'000, .tv_nsec = count % 1'000'000'000};
+}
+
+using Wait = std::function<void(system_clock::time_point)>;
+
+template <typename Mutex, typename TryLock>
+Wait WaitForLock(TryLock try_lock) {
+  return [try_lock](system_clock::time_point end) {
+    Mutex mutex;
+    std::promise<void> locked;
+    std::promise<void> tried;
+    const std::jthread owner([&] {
+      const std::scoped_lock lock(mutex);
+      locked.set_value();
+      tried.get_future().wait();
+    });
+    locked.get_future().wait();
+    EXPECT_FALSE(try_lock(mutex, end));
+    tried.set_value();
+  };
+}
+
+std::vector<Wait> Waits() {
+  return {[](auto end) { std::this_thread::sleep_until(end); },
+          [](auto end) {
+            std::mutex mutex;
+            std::unique_lock lock(mutex);
+            std::condition_variable().wait_until(lock, end);
+          },
+          [](auto end) {
+            std::mutex mutex;
+            std::unique_lock lock(mutex);
+            std::condition_variable().wait_for(lock, end - system_clock::now());
+          },
+          [](auto end) { std::promise<void>().get_future().wait_until(end); },
+          [](auto end) {
+            sem_t none;
+            sem_init(&none, 0, 0);
+            const timespec time = AsTimespec(end);
+            sem_timedwait(&none, &time);
+          },
+          [](auto end) {
+            const timespec time = AsTimespec(end);
+            clock_nanosleep(CLOCK_REALTIME, TIMER_ABSTIME, &time, nullptr);
+          },
+          WaitForLock<std::timed_mutex>(
+              [](auto& mutex, auto end) { return mutex.try_lock_until(end); }),
+          WaitForLock<std::shared_timed_mutex>(
+              [](auto& mutex, auto end) { return mutex.try_lock_until(end); }),
+          WaitForLock<std::shared_timed_mutex>([](auto& mutex, auto end) {
+            return mutex.try_lock_shared_until(end);
+          })};
+}
+
+// A wait would end at once on a clock in the past, and never on one in the
+// future.
+TEST(WallClock, ATimedWaitKeepsItsLength) {
+  uint64_t seed = 1;
+  while (system_clock::to_time_t(Readings(WallClock(seed), 1)[0]) <
+         2'030'000'000)
+    ++seed;
+  for (WallClock clock : {WallClock(), WallClock(seed)}) {
+    for (const Wait& wait : Waits()) {
+      const auto began = std::chrono::steady_clock::now();
+      const WallClock::Call call(clock);
+      wait(system_clock::now() + 10ms);
+      EXPECT_GE(std::chrono::steady_clock::now() - began, 9ms);
+    }
+  }
+}
+
+TEST(WallClock, ARealDeadlineStaysAsItIs) {
+  const auto end = system_clock::now() + 10ms;
+  WallClock clock;
+  {
+    const WallClock::Call call(clock);
+    const timespec time = AsTimespec(end);
+    clock_nanosleep(CLOCK_REALTIME, TIMER_ABSTIME, &time, nullptr);
+  }
+  EXPECT_GE(system_clock::now(), end);
+}
+
+}  // namespace
+}  // namespace harness::node_sim
