@@ -55,6 +55,13 @@ struct ReturnedResults {
   size_t first_named = SIZE_MAX;
 };
 
+// An input is `NAME:BYTES`.
+inline std::string_view NameOfInput(std::string_view input) {
+  return input.substr(0, input.find(':'));
+}
+// Ends the name of a request whose generator has looked at an earlier result.
+inline constexpr std::string_view kAfterAResult = " after a result";
+
 // Of threaded nodes with a workload (Capability::kWorkload).
 class WorkloadHost : public Host {
  public:
@@ -66,6 +73,13 @@ class WorkloadHost : public Host {
   virtual uint64_t OriginOf(const raft::Message& label) const = 0;
   // What a trace of the run so far stores as SubjectSettings::inputs.
   virtual std::vector<std::string> Inputs() const = 0;
+  // Adds those that an isolated child has used in the action in which it died.
+  virtual void KeepFatalInputs(std::vector<std::string> inputs) = 0;
+  // The workload's text for the request of that action. May be empty.
+  virtual std::string_view fatal_request() const = 0;
+  // How many requests a user's generator has drawn, because the cluster's
+  // inputs lack them.
+  virtual uint64_t drawn() const = 0;
   // Returns the `index` of a call that sends `bytes` instead of a draw.
   virtual uint64_t AddRequest(std::string_view bytes) = 0;
   virtual std::string ResponseTo(uint64_t command) const = 0;

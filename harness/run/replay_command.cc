@@ -114,6 +114,7 @@ void ShowJson(const Trace& trace, const ReplayResult& result,
   report["lacks_check"] = LacksRecordedCheck(trace);
   report["masked"] = result.masked;
   report["no_ops"] = result.no_ops;
+  report["drawn_requests"] = result.drawn;
   report["fingerprints_compared"] = ComparesFingerprints(trace);
   report["fingerprints_agreed"] = Agreed(trace, result);
   report["differs_at"] = nullptr;
@@ -182,6 +183,7 @@ void ShowText(const Trace& trace, const ReplayResult& result,
     fmt::print("{} of the actions were not applicable and had no effect\n",
                result.no_ops);
   }
+  if (!result.violation) fmt::print("{}", DescribeDrawn(result));
   if (const std::string note = FaultModelNote(trace.setup); !note.empty()) {
     fmt::print("\n{}\n", Wrapped(note, TerminalWidth()));
   }
@@ -230,7 +232,7 @@ int RunRegression(const Options& options, Trace trace, nlohmann::json report) {
     }
     if (!written) return Refuse(written.error());
     regression.accepted_no_ops = regression.result.no_ops;
-    regression.other_results = 0;
+    regression.other_results = regression.result.drawn = 0;
     regression.verdict = Verdict::kPassed;
   }
   const SearchRecord record = RecordOf(trace, regression);
@@ -340,7 +342,7 @@ void AddRegressionOptions(CLI::App& replay, Options& options) {
   CLI::Option* accept =
       replay.add_flag("--accept", options.accept,
                       "as --regression; without a violation, store that count "
-                      "and the results of a state machine in the trace");
+                      "and a state machine's results and requests in the trace");
   replay
       .add_option("--other-seeds", options.other_seeds,
                   "how many other seeds --regression tries")

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/action/host_parts.h"
 #include "harness/action/liveness/lasting.h"
 #include "harness/trace/minimize/candidate.h"
 #include "harness/trace/minimize/shrinker.h"
@@ -75,8 +76,20 @@ class Minimization {
     }
     signature_ = SignatureOf(*first_.violation);
     best_.steps = first_.steps;
+    RedrawDependentRequests();
     DropClusterIfNeedless();
     return {};
+  }
+
+  // A request that holds an earlier result, such as an id, must follow that
+  // result when actions are removed. A changed generator may prevent this.
+  void RedrawDependentRequests() {
+    Candidate redrawn = best_;
+    const size_t dependent =
+        std::erase_if(redrawn.cluster.settings.inputs, [](const auto& input) {
+          return NameOfInput(input).ends_with(kAfterAResult);
+        });
+    if (dependent != 0 && Fails(redrawn)) best_ = std::move(redrawn);
   }
 
   raft::Result<Trace> ConfirmBest() {

@@ -5,10 +5,13 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <set>
 #include <string_view>
 #include <utility>
 
 #include "harness/action/check_properties.h"
+#include "harness/action/host_parts.h"
+#include "harness/flags/plural.h"
 #include "harness/trace/files.h"
 
 namespace harness {
@@ -81,7 +84,26 @@ Regression TestOneRun(Trace trace, uint64_t other_seeds,
       CountOtherResults(trace.results, regression.result.results);
   if (regression.verdict == Verdict::kPassed && regression.other_results != 0)
     regression.verdict = Verdict::kOtherResults;
+  if (regression.verdict == Verdict::kPassed && regression.result.drawn != 0)
+    regression.verdict = Verdict::kLacksRequests;
   return regression;
+}
+
+// The inputs of `replay` that the trace in `text`, or its original, lacks.
+std::vector<std::string> MissingInputsIn(std::string_view text,
+                                         const ReplayResult& replay,
+                                         bool of_original) {
+  const raft::Result<Trace> file = ParseTrace(text);
+  if (!file || replay.drawn == 0) return {};
+  const Cluster cluster = ClusterOf(of_original ? file->original[0] : *file);
+  std::set<std::string_view> names;
+  for (const std::string& input : cluster.settings.inputs)
+    names.insert(NameOfInput(input));
+  std::vector<std::string> missing = replay.inputs;
+  std::erase_if(missing, [&names](const std::string& input) {
+    return names.contains(NameOfInput(input));
+  });
+  return missing;
 }
 
 }  // namespace
@@ -138,6 +160,10 @@ SearchRecord RecordOf(const Trace& trace, const Regression& regression,
       (tolerates_stale ? record.restrictions : record.doubts)
           .emplace_back("some results differ from the recorded ones");
       break;
+    case Verdict::kLacksRequests:
+      (tolerates_stale ? record.restrictions : record.doubts)
+          .emplace_back("the trace lacks the bytes of some requests");
+      break;
     case Verdict::kUnchecked:
       record.ineffective[recorded] =
           "this program does not have the property or check that the trace "
@@ -150,8 +176,16 @@ SearchRecord RecordOf(const Trace& trace, const Regression& regression,
 std::string_view NameOf(Verdict verdict) {
   constexpr auto kNames = std::to_array<std::string_view>(
       {"passed", "reproduced", "other_violation", "inapplicable", "unchecked",
-       "other_results"});
+       "other_results", "lacks_requests"});
   return kNames[static_cast<size_t>(verdict)];
+}
+
+std::string DescribeDrawn(const ReplayResult& replay) {
+  if (replay.drawn == 0) return "";
+  return fmt::format(
+      "the trace lacks the bytes of {}, so the generator may have drawn "
+      "others\n",
+      Plural(replay.drawn, "request"));
 }
 
 std::string Describe(const Trace& trace, const Regression& regression) {
@@ -178,6 +212,7 @@ std::string Describe(const Trace& trace, const Regression& regression) {
         "{} of the {} recorded results of commands and queries differ\n",
         regression.other_results, trace.results.size());
   }
+  text += DescribeDrawn(regression.result);
   if (regression.verdict != Verdict::kInapplicable) return text;
   for (size_t i = 0; i < regression.inapplicable.size(); ++i) {
     if (i == kListedMax) return text + "  ...\n";
@@ -209,6 +244,22 @@ raft::Result<void> AcceptReplay(const std::string& path,
     if (of_original && line.starts_with("original {")) text += accepted;
   }
   if (!of_original) text += accepted;
+  if (const auto missing = MissingInputsIn(*old, replay, of_original);
+      !missing.empty()) {
+    // A stand-in's own settings precede its original.
+    constexpr std::string_view kSubject = "subject {";
+    const size_t at =
+        text.find(kSubject, of_original ? text.find("original {") : 0);
+    if (at == std::string::npos) {
+      return raft::Fail(raft::ErrorCode::kBadBytes,
+                        fmt::format("{}: cannot add the requests: it has no "
+                                    "`{}`",
+                                    path, kSubject));
+    }
+    std::string lines = "\n" + InputLines(indent, missing);
+    lines.pop_back();
+    text.insert(at + kSubject.size(), lines);
+  }
   const raft::Result<Trace> parsed = ParseTrace(text);
   if (!parsed || !text.contains(accepted)) {
     return raft::Fail(raft::ErrorCode::kBadBytes,

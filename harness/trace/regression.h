@@ -27,6 +27,7 @@ struct Regression {
     kInapplicable,    // More actions than `accepted_no_ops` did not apply.
     kUnchecked,       // See LacksRecordedCheck.
     kOtherResults,    // A state machine's results are not the recorded ones.
+    kLacksRequests,   // See ReplayResult::drawn.
   };
   Verdict verdict = Verdict::kPassed;
   // The replay that decided, and its jitter_seed. Without a violation, that is
@@ -45,7 +46,8 @@ struct Regression {
 
   bool is_stale() const {
     return verdict == Verdict::kInapplicable ||
-           verdict == Verdict::kOtherResults;
+           verdict == Verdict::kOtherResults ||
+           verdict == Verdict::kLacksRequests;
   }
 };
 
@@ -62,20 +64,22 @@ SearchRecord RecordOf(const Trace& trace, const Regression& regression,
 // True if the backend does not have the check that the trace has violated.
 bool LacksRecordedCheck(const Trace& trace);
 
-// `passed`, `reproduced`, `other_violation`, `inapplicable`, `unchecked` or
-// `other_results`.
+// `passed`, `reproduced`, `other_violation`, `inapplicable`, `unchecked`,
+// `other_results` or `lacks_requests`.
 std::string_view NameOf(Regression::Verdict verdict);
 // A line that introduces the result of a stand-in's original.
 inline constexpr std::string_view kOriginalFollows =
     "the short run has no violation, but stands in for a longer one; this is "
     "the result of that original\n";
+// A line about ReplayResult::drawn, or nothing.
+std::string DescribeDrawn(const ReplayResult& replay);
 // Lines that give the reason for the verdict. With `of_original`, `trace` is
 // the original.
 std::string Describe(const Trace& trace, const Regression& regression);
 
-// Records the no-ops and the results of `replay` as accepted in the trace file
-// at `path`, or in its original, and keeps all its other text. kIo, or
-// kBadBytes if the file is not a trace in text form.
+// Records the no-ops, the results and the drawn requests of `replay` in the
+// trace file at `path`, or in its original, and keeps all its other text. kIo,
+// or kBadBytes if the file is not a trace in text form.
 raft::Result<void> AcceptReplay(const std::string& path,
                                 const ReplayResult& replay,
                                 bool of_original = false);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <exception>
 #include <map>
+#include <utility>
 
 #include "harness/action/apply.h"
 #include "harness/action/crash/isolation.h"
@@ -32,11 +33,16 @@ ReplayResult Run(const Trace& trace,
   }
   std::vector<uint64_t> counts;  // Of the world's actions, after each.
   size_t sound_results = 0;      // Those before a violating action.
+  uint64_t drawn = 0;
   for (const Action& action : trace.actions) {
     if (before) before(result.actions + 1, action, world);
     result.violation = applier.Apply(world, action);
     counts.push_back(world.record.actions);
     ++result.actions;
+    if (const WorkloadHost* const host = WorkloadOf(world)) {
+      const uint64_t earlier = std::exchange(drawn, host->drawn());
+      if (action.verb != Verb::kSettle) result.drawn += drawn - earlier;
+    }
     if (const ReturnedResults* const all = ResultsOf(world);
         all != nullptr && !result.violation) {
       sound_results = all->digests.size();

@@ -26,6 +26,9 @@ struct ReplayResult {
   bool masked = false;  // An ignored violation ended the checks early.
   invariants::Milestones milestones;
   std::vector<std::string> inputs;  // See Host::Inputs.
+  // The requests of a user's generator that the trace lacks, so that they were
+  // drawn. Those of a liveness phase, which may have ended early, do not count.
+  uint64_t drawn = 0;
   // The digests of the results of a user's state machine. With a violation,
   // they end before its action and before the first result that it names.
   std::vector<uint32_t> results;

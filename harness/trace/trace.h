@@ -72,6 +72,9 @@ raft::Result<Trace> ParseTrace(std::string_view text);
 
 // The line of that text with these digests, or nothing.
 std::string ResultsLine(const std::vector<uint32_t>& results);
+// The lines with these inputs, in a `subject` that has this indentation.
+std::string InputLines(std::string_view indent,
+                       const std::vector<std::string>& inputs);
 
 inline bool IsOfNode(const Trace& trace) {
   return trace.setup.drive == static_cast<uint64_t>(Drive::kNode);

@@ -140,6 +140,11 @@ std::string ClusterText(const Trace& trace) {
               : StringLines("ignore", trace.ignore));
 }
 
+std::string InputLines(std::string_view indent,
+                       const std::vector<std::string>& inputs) {
+  return StringLines(fmt::format("{}  inputs", indent), inputs);
+}
+
 std::string ResultsLine(const std::vector<uint32_t>& results) {
   return results.empty()
              ? ""

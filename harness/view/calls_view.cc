@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "harness/action/host.h"
+#include "harness/action/host_parts.h"
 #include "harness/trace/replay.h"
 #include "harness/view/article.h"
 #include "harness/view/words.h"
@@ -65,7 +66,12 @@ std::string SeriesLines(Steps series) {
 }
 
 // A call that ends its process leaves no note.
-std::string CallWithoutNote(const Action& action) {
+std::string CallWithoutNote(const Action& action, const World& world) {
+  if (const std::string_view request = WorkloadOf(world)->fatal_request();
+      !request.empty()) {
+    return fmt::format("{} {}", action.verb == Verb::kRead ? "query" : "apply",
+                       request);
+  }
   switch (action.verb) {
     case Verb::kPropose:
       return fmt::format("apply a command of client {}", action.client);
@@ -97,7 +103,7 @@ void RecordCalls(const Trace& trace, Frames& frames) {
         const auto notes = HostOf(world).notes();
         step.notes = {step.no_op
                           ? fmt::format("“{}” is not applicable", step.text)
-                      : notes.empty() ? CallWithoutNote(action)
+                      : notes.empty() ? CallWithoutNote(action, world)
                                       : notes.front()};
       });
   AddOutcome(trace, result, frames.steps.size() - 1, frames);

@@ -14,7 +14,10 @@ namespace harness {
 // pointer is valid in the other process only if it points to code.
 template <typename T>
 void PackArgument(const T& value, std::string& bytes) {
-  if constexpr (std::ranges::range<T>) {
+  if constexpr (std::is_same_v<T, std::string>) {
+    PackArgument(value.size(), bytes);
+    bytes += value;
+  } else if constexpr (std::ranges::range<T>) {
     PackArgument(value.size(), bytes);
     for (const auto& item : value) PackArgument(item, bytes);
   } else if constexpr (requires { std::tuple_size<T>::value; }) {

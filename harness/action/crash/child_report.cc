@@ -10,7 +10,9 @@
 #include <csignal>
 #include <cstring>
 #include <span>
+#include <utility>
 
+#include "harness/action/crash/arguments.h"
 #include "harness/action/crash/processes.h"
 
 // Null unless a sanitizer runtime is linked.
@@ -103,6 +105,33 @@ void ReportDeathIn(ChildReport& report) {
   InstallChildHandlers();
   report.proc_number = ProcNumber();
   report.pid = getpid();
+}
+
+bool IsIsolatedChild() { return child_report != nullptr; }
+
+void ReportInput(const std::string& input) {
+  ChildReport& report = *child_report;
+  if (report.inputs_position != report.position) {
+    report.inputs_bytes = 0;
+    report.inputs_position = report.position;
+  }
+  std::string bytes;
+  PackArgument(input, bytes);
+  const ssize_t written = pwrite(report.inputs_file, bytes.data(), bytes.size(),
+                                 static_cast<off_t>(report.inputs_bytes));
+  RequireSuccess(std::cmp_equal(written, bytes.size()), "pwrite");
+  report.inputs_bytes += bytes.size();
+}
+
+std::vector<std::string> FatalInputsOf(const ChildReport& report) {
+  if (report.inputs_position != report.position) return {};
+  std::string bytes(report.inputs_bytes, '\0');
+  const ssize_t read = pread(report.inputs_file, bytes.data(), bytes.size(), 0);
+  RequireSuccess(std::cmp_equal(read, bytes.size()), "pread");
+  std::vector<std::string> inputs;
+  for (std::string_view rest = bytes; !rest.empty();)
+    UnpackArgument(inputs.emplace_back(), rest);
+  return inputs;
 }
 
 invariants::Violation ViolationOf(const ChildReport& report) {

@@ -7,6 +7,8 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <string>
+#include <vector>
 
 #include "harness/action/crash/stack.h"
 #include "harness/world/world.h"
@@ -23,6 +25,7 @@ struct ChildReport {
   uint32_t hang_milliseconds = 0;
   std::atomic<bool> blocked = false;  // It slept for that long.
   int status = 0;                     // Of waitpid.
+  int inputs_file = -1;               // A descriptor in both processes.
 
   // Written by the child:
   std::atomic<pid_t> pid = 0;
@@ -33,6 +36,9 @@ struct ChildReport {
   std::array<void*, kStackFramesMax> frames = {};
   size_t depth = 0;
   void* outermost = nullptr;  // The last frame of every complete stack.
+  // The file begins with so many bytes of the inputs at one position.
+  uint64_t inputs_position = 0;
+  size_t inputs_bytes = 0;
   // Of the timer's samples at one position:
   uint64_t sampled_position = 0;
   uint64_t samples = 0;
@@ -42,7 +48,13 @@ struct ChildReport {
 // The child calls this first. It installs signal handlers and a CPU timer.
 void ReportDeathIn(ChildReport& report);
 
-// REQUIRES: the child has ended without finishing.
+bool IsIsolatedChild();
+// The current action uses this one of SubjectSettings::inputs. The parent skips
+// a fatal action, and so cannot draw it. REQUIRES: IsIsolatedChild().
+void ReportInput(const std::string& input);
+
+// REQUIRES for both: the child has ended without finishing.
 invariants::Violation ViolationOf(const ChildReport& report);
+std::vector<std::string> FatalInputsOf(const ChildReport& report);
 
 }  // namespace harness

@@ -1,6 +1,7 @@
 #include "harness/action/crash/fork_server.h"
 
 #include <poll.h>
+#include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -93,12 +94,16 @@ void ForkServer::SocketPair::CloseTheirs() {
   if (theirs >= 0) close(std::exchange(theirs, -1));
 }
 
-ForkServer::ForkServer(const Handler& handler) {
+ForkServer::ForkServer(const Handler& handler)
+    : inputs_file_(memfd_create("inputs", MFD_CLOEXEC)) {
+  RequireSuccess(inputs_file_ >= 0, "memfd_create");
   std::fflush(nullptr);
   process_ = std::make_unique<HelperProcess>([&] { Serve(handler); });
   requests_.CloseTheirs();
   outputs_.CloseTheirs();
 }
+
+ForkServer::~ForkServer() { close(inputs_file_); }
 
 // Replies to each request with an error, or with nothing.
 void ForkServer::Serve(const Handler& handler) {
@@ -126,6 +131,7 @@ ForkServer::Ending ForkServer::Run(std::string_view request,
                                    uint32_t hang_milliseconds,
                                    const std::function<bool()>& wants_stop) {
   std::construct_at(report_.get())->hang_milliseconds = hang_milliseconds;
+  report_->inputs_file = inputs_file_;
   output_.clear();
   SendFrame(requests_.ours, request);
   const bool stopped = Supervise(hang_milliseconds, wants_stop);
@@ -142,7 +148,7 @@ ForkServer::Ending ForkServer::Run(std::string_view request,
                       .violation = ViolationOf(*report_)};
   if (!output_.empty())
     crash.violation.evidence += "; output: " + TellingLine(output_);
-  return {.crash = crash};
+  return {.crash = crash, .inputs = FatalInputsOf(*report_)};
 }
 
 bool ForkServer::Supervise(uint32_t hang_milliseconds,

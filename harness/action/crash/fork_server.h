@@ -12,6 +12,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "harness/action/crash/child_report.h"
 #include "harness/action/crash/processes.h"
@@ -27,9 +28,13 @@ class ForkServer {
                                      std::atomic<uint64_t>& position)>;
 
   explicit ForkServer(const Handler& handler);
+  ForkServer(const ForkServer&) = delete;
+  ForkServer& operator=(const ForkServer&) = delete;
+  ~ForkServer();
 
   struct Ending {
     std::optional<CrashPoint> crash = std::nullopt;
+    std::vector<std::string> inputs = {};  // Of the fatal action.
     bool stopped = false;
   };
   // Once `wants_stop` is true, the child is stopped after its current action.
@@ -58,6 +63,7 @@ class ForkServer {
   bool had_threads_ = ThreadCount() > 1;
   SocketPair requests_;
   SocketPair outputs_;
+  int inputs_file_;
   std::string output_;  // The end of the current child's output.
   std::unique_ptr<HelperProcess> process_;
 };

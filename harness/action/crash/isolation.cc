@@ -10,6 +10,7 @@
 
 #include "harness/action/crash/fork_server.h"
 #include "harness/action/crash/heartbeat.h"
+#include "harness/action/host_parts.h"
 
 namespace harness {
 namespace {
@@ -45,10 +46,10 @@ void HandleInChild(Backend& backend, std::string_view bytes,
   position = CrashPoint::kEnd;  // The nodes' destructors follow.
 }
 
-// Nothing if the child has finished, or the backend has an error.
-std::optional<CrashPoint> TryInChild(Backend& backend, const Cluster& cluster,
-                                     const IsolatedRun& run, uint64_t stop_at) {
-  if (!backend.Proceed()) return std::nullopt;
+// It has no crash if the child has finished, or the backend has an error.
+ForkServer::Ending TryInChild(Backend& backend, const Cluster& cluster,
+                              const IsolatedRun& run, uint64_t stop_at) {
+  if (!backend.Proceed()) return {};
   std::string bytes;
   PackArgument(ChildRequest{cluster, run.call, stop_at}.Fields(), bytes);
   std::shared_ptr<ForkServer>& server = *backend.fork_server;
@@ -56,17 +57,17 @@ std::optional<CrashPoint> TryInChild(Backend& backend, const Cluster& cluster,
     if (!server)
       server = std::make_shared<ForkServer>(
           std::bind_front(HandleInChild, std::ref(backend)));
-    const ForkServer::Ending ending =
+    ForkServer::Ending ending =
         server->Run(bytes + run.arguments, cluster.settings.isolation_ms, [&] {
           return backend.reason_to_stop && backend.reason_to_stop() != nullptr;
         });
     if (ending.stopped)
       backend.Fail({raft::ErrorCode::kStopped, "interrupted"});
-    return ending.crash;
+    return ending;
   } catch (const std::runtime_error& error) {
     backend.Fail({raft::ErrorCode::kIo,
                   fmt::format("cannot isolate the run: {}", error.what())});
-    return std::nullopt;
+    return {};
   }
 }
 
@@ -95,7 +96,9 @@ World StartIsolated(Backend& backend, const Cluster& cluster,
     return StartHere(backend, cluster);
   }
   const IsolatedRun run = describe();
-  auto crash = TryInChild(backend, cluster, run, CrashPoint::kNowhere);
+  ForkServer::Ending ending =
+      TryInChild(backend, cluster, run, CrashPoint::kNowhere);
+  std::optional<CrashPoint>& crash = ending.crash;
   if (const auto& error = backend.error()) {
     crash = {.position = CrashPoint::kStart,
              .violation = {std::string(kBackendError),
@@ -109,9 +112,11 @@ World StartIsolated(Backend& backend, const Cluster& cluster,
   // The same bug may strike when the nodes stop.
   if (starts && world.host != nullptr &&
       (crash->position == CrashPoint::kEnd ||
-       TryInChild(backend, cluster, run, crash->position))) {
+       TryInChild(backend, cluster, run, crash->position).crash)) {
     NeverDestroy(world);
   }
+  if (auto* const host = dynamic_cast<WorkloadHost*>(world.host.get()))
+    host->KeepFatalInputs(std::move(ending.inputs));
   if (!starts) crash->position = 0;
   world.crash = std::make_shared<CrashPoint>(*std::move(crash));
   return world;

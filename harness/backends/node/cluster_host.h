@@ -66,9 +66,10 @@ class ClusterHost final : public WorkloadHost {
     return CommonMechanisms(world.setup(), world.capabilities) |
            MechanismsOf(live_->run.settings, live_->run.workload);
   }
-  std::vector<std::string> Inputs() const override {
-    return live_->run.operations.Store();
-  }
+  std::vector<std::string> Inputs() const override;
+  void KeepFatalInputs(std::vector<std::string> inputs) override;
+  std::string_view fatal_request() const override { return fatal_request_; }
+  uint64_t drawn() const override;
   std::vector<Action> DrawActions(uint64_t steps,
                                   Random& random) const override;
   std::vector<CallsRun> AsCalls() const override;
@@ -130,6 +131,8 @@ class ClusterHost final : public WorkloadHost {
   size_t actions_ = 0;
   size_t commands_ = 0;
   ChunkCounts chunks_;
+  std::vector<std::string> fatal_inputs_;
+  std::string fatal_request_;
 };
 
 }  // namespace harness::node_sim

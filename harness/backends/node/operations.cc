@@ -6,6 +6,8 @@
 #include <charconv>
 #include <utility>
 
+#include "harness/action/crash/child_report.h"
+#include "harness/action/host_parts.h"
 #include "harness/backends/node/result_text.h"
 #include "harness/world/printable.h"
 #include "invariants/keys/message_key.h"
@@ -23,6 +25,10 @@ constexpr char kSeparator = ':';
 
 std::string RequestName(uint64_t number) {
   return fmt::format("request {}", number);
+}
+
+void ReportIfIsolated(const std::string& name, const std::string& bytes) {
+  if (IsIsolatedChild()) ReportInput(name + kSeparator + bytes);
 }
 
 }  // namespace
@@ -56,28 +62,20 @@ Operation& Operations::Begin(const Action& action, uint64_t command,
                          .is_query = is_query,
                          .called_at = ++now_,
                          .unrefused_calls = 1,
-                         .sent_as = number};
+                         .sent_as = number,
+                         .variant = first->second.variant};
   const uint64_t client = operation.client();
   const uint64_t sequence = ++sequences_[client];
-  const uint64_t variant = first->second.variant;
   operation.name = fmt::format("{} {}.{}.{}", is_query ? "query" : "command",
-                               client, sequence, variant);
+                               client, sequence, operation.variant);
   if (const uint64_t request = first->second.request;
       request != 0 && stored_.contains(RequestName(request))) {
     operation.name = RequestName(request);
   }
-  if (const auto stored = stored_.find(operation.name);
-      stored != stored_.end()) {
-    operation.bytes = stored->second;
-  } else if (const auto& generate =
-                 is_query ? workload_.query : workload_.command;
-             generate != nullptr) {
-    raft::Fingerprint seed(seed_);
-    seed.Add(client);
-    seed.Add(variant);
-    Draw draw(seed.Get(), client, sequence);
-    operation.bytes = generate(draw);
-  }
+  Fill(operation, sequence);
+  ReportIfIsolated(operation.name, operation.bytes);
+  if (IsIsolatedChild())
+    ReportInput(std::string(kRequestText) + Describe(operation));
   RAFT_CHECK(is_query || !operation.bytes.empty(),
              "the workload returned an empty command, which a node refuses");
   if (equal_bytes_ && !is_query) {
@@ -87,28 +85,59 @@ Operation& Operations::Begin(const Action& action, uint64_t command,
   return operations_.emplace_back(std::move(operation));
 }
 
+void Operations::Fill(Operation& operation, uint64_t sequence) {
+  const Operation* const last = last_answered_[operation.client()];
+  const auto& generate =
+      operation.is_query ? workload_.query : workload_.command;
+  auto stored = stored_.find(operation.name);
+  if (stored == stored_.end() && !stored_.empty())
+    stored = stored_.find(operation.name + std::string(kAfterAResult));
+  bool looked = false;
+  if (stored != stored_.end()) {
+    operation.bytes = stored->second;
+    looked = stored->first != operation.name;
+  } else if (generate != nullptr) {
+    raft::Fingerprint seed(seed_);
+    seed.Add(operation.client());
+    seed.Add(operation.variant);
+    Draw draw(seed.Get(), operation.client(), sequence);
+    if (last != nullptr) draw.SetLast(last->bytes, last->response);
+    operation.bytes = generate(draw);
+    looked = draw.has_shown_last();
+    ++drawn_requests_;
+  }
+  if (!looked) return;
+  operation.name += kAfterAResult;
+  operation.follows = last;
+}
+
 // The name includes the change, so a shorter trace cannot give it the context
 // of another one.
 const std::string& Operations::ContextOf(const raft::ConfChangeV2& change) {
   const uint64_t hash = raft::Payload(raft::wire::Encode(change)).Hash();
   const std::string name = fmt::format("context {:x}", hash);
   if (contexts_.contains(name)) return contexts_[name];
-  if (stored_.contains(name)) return contexts_[name] = stored_[name];
-  raft::ConfChangeV2 bare = change;
-  bare.context = {};
-  Draw draw(seed_ ^ hash, 1, contexts_.size() + 1);
-  return contexts_[name] = workload_.change_context(bare, draw);
+  if (stored_.contains(name)) {
+    contexts_[name] = stored_[name];
+  } else {
+    raft::ConfChangeV2 bare = change;
+    bare.context = {};
+    Draw draw(seed_ ^ hash, 1, contexts_.size() + 1);
+    contexts_[name] = workload_.change_context(bare, draw);
+    ++drawn_contexts_;
+  }
+  ReportIfIsolated(name, contexts_[name]);
+  return contexts_[name];
 }
 
 const Operation& Operations::Probe(uint64_t number) {
   if (probes_.contains(number)) return probes_[number];
   const std::string name = fmt::format("probe {}", number);
   Draw draw(seed_ + number, 1, number);
-  return probes_[number] = {.is_query = true,
-                            .name = name,
-                            .bytes = stored_.contains(name)
-                                         ? stored_[name]
-                                         : workload_.query(draw)};
+  const std::string bytes =
+      stored_.contains(name) ? stored_[name] : workload_.query(draw);
+  ReportIfIsolated(name, bytes);
+  return probes_[number] = {.is_query = true, .name = name, .bytes = bytes};
 }
 
 uint64_t Operations::AddRequest(std::string_view bytes,
@@ -123,6 +152,7 @@ void Operations::Respond(Operation& operation, std::string_view response) {
   if (operation.returned_at != 0) return;
   operation.returned_at = ++now_;
   operation.response = response;
+  last_answered_[operation.client()] = &operation;
 }
 
 std::string Operations::Wrap(const Operation& operation) {
@@ -142,10 +172,12 @@ const Operation* Operations::Unwrap(std::string_view data) const {
 
 std::string Operations::Describe(const Operation& operation) const {
   if (operation.is_query && workload_.query == nullptr) return "a read";
+  if (!operation.text.empty()) return operation.text;
   const auto& describe =
       operation.is_query ? workload_.describe_query : workload_.describe;
-  return describe == nullptr ? Excerpt(operation.bytes)
-                             : Printable(describe(operation.bytes), SIZE_MAX);
+  return operation.text = describe == nullptr
+                              ? Excerpt(operation.bytes)
+                              : Printable(describe(operation.bytes), SIZE_MAX);
 }
 
 std::vector<std::string> Operations::Store() const {

@@ -27,9 +27,17 @@ struct Operation {
   uint64_t unrefused_calls = 0;
   // The number of the first operation that reaches the node as the same bytes.
   uint32_t sent_as = 0;
+  uint64_t variant = 0;  // Its action's key and option, which select the draw.
+  // The operation whose response its generator has looked at, or null.
+  const Operation* follows = nullptr;
+  mutable std::string text = {};  // Empty until it is described.
 
   uint64_t client() const;
 };
+
+// In an isolated child, each request is followed by an input with this prefix
+// and its description.
+inline constexpr std::string_view kRequestText = "text:";
 
 class Operations {
  public:
@@ -59,6 +67,9 @@ class Operations {
   const Operation& Probe(uint64_t number);
 
   std::string Describe(const Operation& operation) const;
+  // How many the workload has drawn, because they were not stored.
+  uint64_t drawn_requests() const { return drawn_requests_; }
+  uint64_t drawn_contexts() const { return drawn_contexts_; }
   bool equal_bytes() const { return equal_bytes_; }
   const std::deque<Operation>& all() const { return operations_; }
   // Returns all draws, for the constructor.
@@ -72,6 +83,9 @@ class Operations {
     uint64_t request = 0;  // From AddRequest.
   };
 
+  // Sets the bytes, and completes the name.
+  void Fill(Operation& operation, uint64_t sequence);
+
   const Workload& workload_;
   const uint64_t seed_;
   const bool equal_bytes_;
@@ -82,6 +96,9 @@ class Operations {
   std::map<uint64_t, Operation> probes_;
   std::map<uint64_t, First> firsts_;
   std::map<uint64_t, uint64_t> sequences_;  // By client.
+  std::map<uint64_t, const Operation*> last_answered_;  // The same.
+  uint64_t drawn_requests_ = 0;
+  uint64_t drawn_contexts_ = 0;
   uint64_t now_ = 0;
 };
 

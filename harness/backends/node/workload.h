@@ -42,11 +42,30 @@ class Draw {
   uint64_t client() const { return client_; }
   // Increases with each request of that client, from 1. A retry keeps it.
   uint64_t sequence() const { return sequence_; }
+  // The last response that this client has received, and its command or query.
+  // Both are empty before the first one, and valid during the generator's call.
+  std::string_view last_result() { return Show(last_result_); }
+  std::string_view last_request() { return Show(last_request_); }
+
+  // For the simulator, and for a test of a generator.
+  void SetLast(std::string_view request, std::string_view result) {
+    last_request_ = request;
+    last_result_ = result;
+  }
+  bool has_shown_last() const { return has_shown_last_; }
 
  private:
+  std::string_view Show(std::string_view last) {
+    has_shown_last_ = true;
+    return last;
+  }
+
   Random random_;
   uint64_t client_;
   uint64_t sequence_;
+  std::string_view last_request_;
+  std::string_view last_result_;
+  bool has_shown_last_ = false;
 };
 
 // A command or query as its client saw it.
@@ -138,6 +157,11 @@ struct Workload {
   // With `real_folders`, a search is inconclusive if the temporary folder does
   // not show which pages a power cut would lose. This lets it pass.
   bool may_skip_power_cuts = false;
+  // As `make` and `open`, for the previous release of the state machine.
+  // Members then start on either, and upgrade at a restart. With `open`, that
+  // needs `open_previous`. `check` sees only the current release.
+  decltype(make) make_previous = nullptr;
+  decltype(open) open_previous = nullptr;
 };
 
 }  // namespace simulation

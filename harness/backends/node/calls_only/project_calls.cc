@@ -23,13 +23,15 @@ CallList SinceRestore(CallList calls) {
 
 class Projection {
  public:
-  Projection(const RunState& run, const Cluster& cluster)
+  // With `redraws`, the requests are drawn again and lose their bytes.
+  Projection(const RunState& run, const Cluster& cluster, bool redraws)
       : run_(run),
+        redraws_(redraws),
         result_{CallsCluster(cluster.settings, cluster.setup.jitter_seed), {}} {
     result_.cluster.setup.nodes =
         std::min(cluster.setup.members(), kInitialMembersMax);
     result_.cluster.setup.clients = cluster.setup.clients;
-    result_.cluster.settings.inputs = run.operations.Store();
+    if (!redraws) result_.cluster.settings.inputs = run.operations.Store();
   }
 
   // Follows each Restore back to the writer of its snapshot. Only one instance
@@ -80,6 +82,9 @@ class Projection {
           actions.push_back(Request(Verb::kPropose, *last));
       } else if (position > 0 && log[position - 1].operation != nullptr) {
         const Committed& one = log[position - 1];
+        if (const Operation* const seen = one.operation->follows;
+            redraws_ && !one.is_repeat && seen != nullptr && seen->is_query)
+          actions.push_back(Request(Verb::kRead, *seen));
         actions.push_back(Request(one.is_repeat ? Verb::kRetry : Verb::kPropose,
                                   *one.operation));
       }
@@ -95,8 +100,15 @@ class Projection {
  private:
   static constexpr uint64_t kInitialMembersMax = 9;
 
-  // The request keeps its bytes when earlier ones are removed.
+  // Unless it is redrawn, the request keeps its bytes when earlier ones are
+  // removed.
   Action Request(Verb verb, const Operation& operation) {
+    if (redraws_) {
+      return {.verb = verb,
+              .client = operation.client(),
+              .key = operation.variant >> 8U,
+              .option = operation.variant & 0xffU};
+    }
     const auto [known, is_new] = requests_.try_emplace(operation.number);
     if (is_new) {
       known->second =
@@ -106,21 +118,18 @@ class Projection {
   }
 
   const RunState& run_;
+  const bool redraws_;
   CallsRun result_;
   Operations names_{run_.workload, 0, run_.operations.Store()};
   std::map<uint32_t, uint64_t> requests_;  // By operation.
   std::multimap<size_t, Action> after_;    // By position.
 };
 
-}  // namespace
-
-std::vector<CallsRun> ProjectCalls(const RunState& run,
-                                   const Cluster& cluster) {
+void AddProjections(const RunState& run, const Cluster& cluster, bool redraws,
+                    std::vector<CallsRun>& runs) {
   const Oracle::LastCall& last = run.oracle.last_call();
-  if (last.history == nullptr) return {};
-  std::vector<CallsRun> runs;
   const auto add_lineage = [&](MachineHistory calls) {
-    Projection projection(run, cluster);
+    Projection projection(run, cluster, redraws);
     if (!last.picture) calls.push_back(last.call);
     projection.AddLineage(calls);
     if (last.picture) projection.AddPicture(*last.picture);
@@ -132,11 +141,26 @@ std::vector<CallsRun> ProjectCalls(const RunState& run,
   if (last.expected_after) add_lineage(*last.expected_after);
   // A model judges the responses of all instances.
   if (run.workload.model.model != nullptr) {
-    Projection projection(run, cluster);
+    Projection projection(run, cluster, redraws);
     for (const MachineHistory& history : run.oracle.histories())
       projection.AddQueries(history);
     runs.push_back(projection.Finish(run.oracle.log().size()));
   }
+}
+
+}  // namespace
+
+// Fixed bytes would keep every command that an assigned id has counted.
+std::vector<CallsRun> ProjectCalls(const RunState& run,
+                                   const Cluster& cluster) {
+  if (run.oracle.last_call().history == nullptr) return {};
+  std::vector<CallsRun> runs;
+  if (std::ranges::any_of(run.operations.all(), [](const Operation& one) {
+        return one.follows != nullptr;
+      })) {
+    AddProjections(run, cluster, /*redraws=*/true, runs);
+  }
+  AddProjections(run, cluster, /*redraws=*/false, runs);
   return runs;
 }
 
