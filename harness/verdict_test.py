@@ -69,7 +69,7 @@ class VerdictTest(unittest.TestCase):
             self.assertEqual(report["ignored"], ["log_matching"])
 
     def test_the_prefix_does_not_count(self):
-        trace = self.report(1, "run --until-violation --no-minimize --no-calls-first nodes=1 spares=0 "
+        trace = self.report(1, "run --until-violation --no-minimize --only=clusters nodes=1 spares=0 "
                             "learners=0", "late")["violations"][0]["trace"]
         self.assertNotIn("sometimes: term 1", self.report(0, "run --runs=3", "goal")["not_reached"])
         for search in "run --runs=2 --steps=5", "explore beats=1 deviations=2":

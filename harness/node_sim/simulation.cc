@@ -33,7 +33,8 @@ std::string DescribeStale(const std::string& path, const Trace& trace,
       "{} is stale: {}Search for the bug again. If the trace still fails with "
       "the bug, {}run `replay --accept`.",
       path, Describe(trace, regression),
-      regression.other_results != 0 || regression.of_original
+      regression.other_results != 0 || regression.result.drawn != 0 ||
+              regression.of_original
           ? ""
           : fmt::format("set `accepted_no_ops: {}` in it, or ",
                         regression.result.no_ops));
@@ -115,6 +116,7 @@ SimulationResult ReplayTrace(const Workload& workload, const std::string& path,
     result.stale_actions =
         no_ops - std::min(no_ops, regression.accepted_no_ops);
     result.stale_results = regression.other_results;
+    result.stale_requests = regression.result.drawn;
     const std::string text = DescribeStale(path, *trace, regression);
     fmt::print(stderr, "raftproof: {}\n", text);
     if (options.fail_if_stale) result.error = text;

@@ -16,9 +16,13 @@
 namespace harness {
 
 // Runs until the first violation, stores and minimizes it, and prints its
-// explanation to stderr. Without one, it prints its seeds and the coverage
-// goals that were not reached. If the state machine crashes or hangs without
-// `isolate`, it prints the seed and stores a trace, and the process ends.
+// explanation to stderr. Without one, it prints its seeds, its counts and the
+// workload's own goals.
+//
+// A crash or a hang is a violation too. Without `isolate`, the call then
+// returns in a copy of the process, which it has forked at its start. A process
+// that has other threads gets no copy: it prints the seed, stores a trace and
+// ends.
 [[nodiscard]] SimulationResult Simulate(const Workload& workload,
                                         const SimulationOptions& options = {});
 
@@ -41,7 +45,8 @@ int SimulationTestMain(const Workload& workload, int argc, char** argv);
 void FuzzSimulation(const Workload& workload, const uint8_t* data, size_t size);
 
 // The body of that target's LLVMFuzzerCustomMutator. It writes schedules of
-// segments, which reach far deeper than libFuzzer's own mutations.
+// segments, which reach far deeper than libFuzzer's own mutations, and calls of
+// the state machine alone for half of the work.
 size_t MutateSimulation(const Workload& workload, uint8_t* data, size_t size,
                         size_t size_max, unsigned int seed);
 

@@ -6,7 +6,9 @@
 #include <CLI/CLI.hpp>
 #include <cerrno>
 #include <cstdio>
+#include <cstdlib>
 #include <memory>
+#include <optional>
 #include <string>
 #include <system_error>
 #include <utility>
@@ -18,8 +20,10 @@
 #include "harness/flags/help.h"
 #include "harness/node_sim/folder_report.h"
 #include "harness/node_sim/simulation.h"
+#include "harness/node_sim/test_search.h"
 #include "harness/run/commands.h"
 #include "harness/run/random_run.h"
+#include "harness/trace/successor.h"
 #include "harness/trace/verdict/record_json_command.h"
 #include "harness/view/view_command.h"
 #include "raft/base/version.h"
@@ -66,6 +70,28 @@ void DescribeForStateMachines(CLI::App& app) {
   view->get_option("trace")->description("a trace file, or a fuzzer's input");
 }
 
+// A Successor minimizes the crash of a search that cannot do so itself. With
+// --json, a campaign reads the watchdog's report instead.
+void MinimizeCrashOf(CLI::App& search, const OpenBackend& open,
+                     std::optional<Successor>& successor) {
+  search.parse_complete_callback([&search, open, &successor] {
+    for (const char* const name : {"--json", "--no-minimize"}) {
+      const CLI::Option* const option = search.get_option_no_throw(name);
+      if (option != nullptr && option->count() != 0) return;
+    }
+    const auto backend = open();
+    if (!backend || !successor.emplace().death()) return;
+    Trace trace = successor->death()->trace;
+    const invariants::Violation violation = ReplayDeath(trace, *backend);
+    trace.backend = *backend;
+    SimulationResult result = {.seed = trace.seed};
+    ReportViolation(trace, violation,
+                    {.out = search.get_option("--out")->as<std::string>()},
+                    result);
+    std::exit(1);  // NOLINT(concurrency-mt-unsafe): the search has not begun.
+  });
+}
+
 }  // namespace
 
 int SimulationMain(const Workload& workload, int argc, char** argv) {
@@ -82,9 +108,13 @@ int SimulationMainWith(AddCommand further, const Workload& workload, int argc,
     return backend;
   };
   const BackendTable nodes = {.by_drive = {{Drive::kNode, open}}};
+  std::optional<Successor> successor;
   const auto searches = [&](CLI::App& app, int& exit_code) {
     AddExploreCommand(app, exit_code, nodes, TraceOfRandomRun);
     if (further != nullptr) further(app, exit_code, nodes);
+    for (CLI::App* const search : app.get_subcommands(nullptr)) {
+      if (search->get_name() != "run") MinimizeCrashOf(*search, open, successor);
+    }
   };
   return BackendMain(
       "Test a state machine on simulated Raft nodes under faults",

@@ -31,13 +31,14 @@ struct SimulationOptions {
   bool guided = true;
   // If set, every run varies this recipe. See SimulationResult::vary.
   std::string vary = {};
-  // Tries each run in a child process first, so that a crash or a hang is an
-  // ordinary violation. The state machine must not need a thread that already
+  // Tries each run in a child process first, so that this process survives a
+  // crash or a hang. The state machine must not need a thread that already
   // runs when Simulate is called.
   bool isolate = false;
-  // Begins with a short search over calls of the state machine alone, unless
-  // `vary` is set.
-  bool calls_first = true;
+  // Each seed has calls of the state machine alone and a cluster's run, which
+  // are about equally much work. "calls" or "clusters" selects one of them.
+  // With `vary`, there are only clusters.
+  std::string only = {};
   // Without `check`, `model` and `properties`, a search in which no result ever
   // varies is inconclusive. This lets it pass.
   bool allow_constant_results = false;
@@ -45,7 +46,7 @@ struct SimulationOptions {
 
 struct ReplayOptions {
   // A stale trace is an error, because it may pass even with its bug. See
-  // SimulationResult::stale_actions and `stale_results`.
+  // SimulationResult::stale_actions, `stale_results` and `stale_requests`.
   bool fail_if_stale = true;
 };
 
@@ -86,6 +87,8 @@ struct SimulationResult {
   // As `stale_actions`: how many results of commands and queries differ from
   // the recorded ones.
   uint64_t stale_results = 0;
+  // The same: how many requests the trace lacks, so that they were drawn again.
+  uint64_t stale_requests = 0;
 
   explicit operator bool() const {
     return passed && error.empty() && invariant.empty();

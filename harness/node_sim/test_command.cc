@@ -71,9 +71,9 @@ void AddTestOptions(CLI::App& app, SimulationOptions& options) {
   app.add_option("--vary", options.vary, "the recipe of a failing run");
   app.add_flag("--isolate", options.isolate,
                "try each run in a child process first");
-  app.add_flag_callback(
-      "--no-calls-first", [&options] { options.calls_first = false; },
-      "do not begin with calls of the state machine alone");
+  app.add_option("--only", options.only,
+                 "`calls` of the state machine alone, or `clusters`")
+      ->check(CLI::IsMember({"calls", "clusters"}).description(""));
   app.add_flag("--allow-constant-results", options.allow_constant_results,
                "pass even if no result ever varies");
   app.add_option("--watchdog", options.watchdog_seconds,

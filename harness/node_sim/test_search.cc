@@ -27,7 +27,7 @@ std::string HowToRepeat(const RunSpec& run) {
       "{} with .seed = {} and .runs = 1{}{}{}",
       run.from ? "Fuzz" : "harness::Simulate", run.seed,
       run.parent ? fmt::format(" and .vary = \"{}\"", ToText(*run.parent)) : "",
-      run.calls_first ? "" : " and .calls_first = false",
+      run.only.empty() ? "" : fmt::format(" and .only = \"{}\"", run.only),
       run.settings.isolation_ms != 0 ? " and .isolate = true" : "");
 }
 
@@ -55,7 +55,7 @@ raft::Result<CampaignSpec> SpecOf(const std::shared_ptr<Backend>& backend,
     run.settings.isolation_ms = HangMilliseconds(options.watchdog_seconds);
   run.seed = FirstSeed(options);
   run.steps = options.steps;
-  run.calls_first = options.calls_first;
+  run.only = options.only;
   if (!options.vary.empty()) {
     const raft::Result<RunRecipe> recipe = ParseRecipe(options.vary);
     if (!recipe) return std::unexpected(recipe.error());
@@ -65,6 +65,7 @@ raft::Result<CampaignSpec> SpecOf(const std::shared_ptr<Backend>& backend,
   spec.runs = options.runs;
   spec.until_violation = true;
   spec.watched = true;
+  spec.survives_crash = !run.from;  // A scenario has run the code already.
   spec.watchdog_seconds = options.watchdog_seconds;
   spec.watchdog = {
       .folder = FailureDirectory(options.out),
@@ -221,15 +222,15 @@ void ConcludeSearch(const SearchRecord& record,
   Conclude(record, result);
   if (!result) return;
   const uint64_t first = FirstSeed(options);
-  fmt::print(
-      stderr, "\nNo violation in {} with {}{}.\n", Plural(result.runs, "run"),
-      result.runs == 1
+  const std::string seeds =
+      options.runs == 1
           ? fmt::format("seed {}", first)
-          : fmt::format("seeds {} to {}", first, first + result.runs - 1),
-      result.calls == 0
-          ? ""
-          : fmt::format(", nor in {} calls of the state machine alone",
-                        result.calls));
+          : fmt::format("seeds {} to {}", first, first + options.runs - 1);
+  const std::string calls =
+      fmt::format("{} calls of the state machine alone", result.calls);
+  fmt::print(stderr, "\nNo violation in {} with {}{}.\n",
+             result.runs == 0 ? calls : Plural(result.runs, "run"), seeds,
+             result.runs == 0 || result.calls == 0 ? "" : ", nor in " + calls);
 }
 
 }  // namespace harness

@@ -23,6 +23,7 @@
 #include "harness/flags/terminal.h"
 #include "harness/flags/units.h"
 #include "harness/property/schedule_property.h"
+#include "harness/run/calls_engine.h"
 #include "harness/run/campaign.h"
 #include "harness/run/campaign_report.h"
 #include "harness/run/subject_search.h"
@@ -99,7 +100,7 @@ void CompleteSpec(Options& options) {
   CampaignSpec& spec = options.spec;
   RunSpec& first = spec.first;
   options.backend.ApplyTo(first.settings);
-  first.calls_first = false;
+  first.only = kOnlyClusters;
   spec.time = Milliseconds(options.seconds);
   if (spec.runs == 0 && spec.actions == 0 && options.seconds == 0)
     spec.runs = 1000;

@@ -7,7 +7,10 @@
 #include <thread>
 #include <utility>
 
+#include "harness/run/calls_engine.h"
 #include "harness/run/run.h"
+#include "harness/run/succession.h"
+#include "harness/trace/successor.h"
 #include "harness/trace/trace.h"
 #include "harness/trace/watchdog.h"
 
@@ -21,14 +24,8 @@ struct Lane {
   const OpenBackend& open;
   std::shared_ptr<Backend> backend = nullptr;
   MakeRun make_run = nullptr;
+  MakeRun make_calls = nullptr;
 };
-
-uint64_t ActionsAtMost(const CampaignSpec& spec) {
-  const uint64_t runs = std::min<uint64_t>(spec.runs, UINT32_MAX);
-  const uint64_t steps = std::min<uint64_t>(spec.first.steps, UINT32_MAX);
-  return std::min(runs == 0 ? UINT64_MAX : runs * steps,
-                  spec.actions == 0 ? UINT64_MAX : spec.actions);
-}
 
 // An error if the settings are invalid, which no run of calls would notice.
 raft::Result<SearchRecord> BeginRecord(const Backend& backend,
@@ -43,6 +40,7 @@ raft::Result<SearchRecord> BeginRecord(const Backend& backend,
   record.needs_varying_results =
       !spec.allows_constant_results && backend.properties.empty() &&
       backend.Lacks("workload_check") && backend.Lacks("linearizability");
+  if (first.only == kOnlyCalls) RestrictToCalls(backend, first, record);
   return record;
 }
 
@@ -66,9 +64,21 @@ class Campaign {
     raft::Result<SearchRecord> record = BeginRecord(**backend, spec_);
     if (!record) return std::unexpected(record.error());
     result_.record = *std::move(record);
+    const auto runs_of_calls = CountRunsOfCalls(**backend, spec_.first);
+    if (!runs_of_calls) return std::unexpected(runs_of_calls.error());
+    runs_of_calls_ = *runs_of_calls;
+    actions_per_run_of_calls_ = (*backend)->ActionsPerRunOfCalls();
+    std::optional<Successor> successor;
+    if (spec_.survives_crash && spec_.first.settings.isolation_ms == 0) {
+      successor.emplace([this] {
+        mutex_.lock();  // For ever, so that the other threads stop.
+        return PackProgress(result_, parents_);
+      });
+      if (successor->death()) return Succeed(*successor->death(), *backend);
+    }
     std::optional<Watchdog> watchdog;
     if (spec_.watched) watchdog.emplace(spec_.watchdog);
-    if ((*backend)->TestsAStateMachine()) SearchCalls(*backend, watchdog);
+    if ((*backend)->TestsAStateMachine()) Measure(*backend, watchdog);
     std::vector<std::jthread> threads;
     for (uint64_t i = 1; i < spec_.jobs; ++i) {
       threads.emplace_back([this] {
@@ -90,41 +100,41 @@ class Campaign {
     return std::chrono::duration<double>(Clock::now() - began).count();
   }
 
-  // Ends at the first violation. Under a time limit it takes a small share.
-  void SearchCalls(const std::shared_ptr<Backend>& backend,
-                   std::optional<Watchdog>& watchdog) {
-    constexpr int kTimeOneIn = 20;
-    const uint64_t runs =
-        CountRunsOfCalls(*backend, spec_.first, ActionsAtMost(spec_));
+  // The search ends with the fatal run.
+  raft::Result<CampaignResult> Succeed(const Successor::Death& death,
+                                       std::shared_ptr<Backend> backend) {
+    UnpackProgress(death.state, result_, parents_);
     RunSpec run = spec_.first;
-    Watch(watchdog, run);
-    // Its runner would keep no trace of a violation that it has seen before.
-    const auto measured =
-        RunsOfStrategies(backend)(MeasuringRun(run), spec_.interrupted);
+    run.seed = death.trace.seed;
+    const bool is_calls = IsCallsOnly(death.trace);
+    run.parent = is_calls ? nullptr : parents_[run.seed];
+    RunResult done;
+    done.trace = death.trace;
+    done.violation = ReplayDeath(*done.trace, std::move(backend));
+    ++(is_calls ? result_.calls.runs : result_.runs);
+    (is_calls ? result_.calls.actions : result_.actions) +=
+        done.trace->actions.size();
+    AddViolation(run, done, is_calls);
+    result_.record.restrictions.emplace_back(
+        "a crash or a hang ended the search; an isolated search continues");
+    return Finish();
+  }
+
+  void Measure(const std::shared_ptr<Backend>& backend,
+               std::optional<Watchdog>& watchdog) {
+    Watch(watchdog, spec_.first);
+    auto measured =
+        RunsOfStrategies(backend)(MeasuringRun(spec_.first), spec_.interrupted);
     if (!measured) return Fail(measured.error());
-    AddCalls(run, *measured);
+    AddCoverageOfCalls(spec_.first, *measured);
     sizes_ = measured->coverage.workload.value_or(WorkloadCounts()).largest;
-    const MakeRun make_run = RunsOfStrategies(backend);
-    for (; result_.calls.runs < runs; ++run.seed) {
-      Watch(watchdog, run);
-      const auto done = make_run(RunOfCalls(run, sizes_), spec_.interrupted);
-      if (!done) return Fail(done.error());
-      ++result_.calls.runs;
-      result_.calls.actions += done->record.actions;
-      result_.seconds = result_.calls.seconds = Since(started_);
-      AddCalls(run, *done);
-      if (done->violation) return AddViolationOfCalls(*backend, run, *done);
-      if (done->cut_short ||
-          (spec_.time.count() != 0 &&
-           (Clock::now() - started_) * kTimeOneIn >= spec_.time))
-        break;
+    if (measured->violation && runs_of_calls_ == 0) {
+      result_.record.restrictions.push_back(fmt::format(
+          "calls of the state machine alone violate {}; a search that includes "
+          "them reports it",
+          measured->violation->invariant));
     }
-    if (!measured->violation) return;
-    if (runs != 0) return AddViolationOfCalls(*backend, spec_.first, *measured);
-    result_.record.restrictions.push_back(fmt::format(
-        "calls of the state machine alone violate {}; a search that begins "
-        "with them reports it",
-        measured->violation->invariant));
+    measured_ = *std::move(measured);
   }
 
   // `backend` is the usual one, or null.
@@ -135,10 +145,15 @@ class Campaign {
     while (const auto seed = NextSeed()) {
       RunSpec run = spec_.first;
       run.seed = *seed;
+      if (runs_of_calls_ != 0 && !SearchCalls(usual, run, watchdog)) continue;
       run.looks = spec_.first.looks && Discovery::Looks(*seed);
       if (spec_.guide && run.parent == nullptr) {
         const std::scoped_lock lock(mutex_);
         run.parent = result_.guide.Select(*seed);
+      }
+      if (spec_.survives_crash) {
+        const std::scoped_lock lock(mutex_);
+        parents_[*seed] = run.parent;
       }
       Watch(watchdog, run);
       const auto began = Clock::now();
@@ -149,14 +164,43 @@ class Campaign {
     }
   }
 
+  // Makes the runs of calls of one seed, until the first violation. Returns
+  // true if its cluster's run is to follow.
+  bool SearchCalls(Lane& lane, const RunSpec& run,
+                   std::optional<Watchdog>& watchdog) {
+    Watch(watchdog, run);
+    bool violated = false;
+    for (uint64_t i = 0;
+         i < runs_of_calls_ && !violated && (i == 0 || !IsOutOfTime()); ++i) {
+      const auto began = Clock::now();
+      const auto done = RunIn(lane, RunOfCalls(run, i, runs_of_calls_, sizes_));
+      if (!done) {
+        Fail(done.error());
+        return false;
+      }
+      AddCalls(run, *done, Since(began));
+      if (done->cut_short) return false;
+      violated = done->violation.has_value();
+    }
+    if (!violated && run.seed == spec_.first.seed && measured_.violation) {
+      const std::scoped_lock lock(mutex_);
+      AddViolation(run, measured_, /*is_calls=*/true);
+      violated = true;
+    }
+    return run.only != kOnlyCalls && !(violated && spec_.until_violation);
+  }
+
   raft::Result<RunResult> RunIn(Lane& lane, const RunSpec& run) const {
     if (lane.make_run == nullptr) {
       const auto opened = lane.backend ? lane.backend : lane.open();
       if (!opened) return CutShortIfStopped(std::unexpected(opened.error()));
       (*opened)->sizes = sizes_;
       lane.make_run = spec_.source(*opened);
+      lane.make_calls = RunsOfStrategies(*opened);
     }
-    return CutShortIfStopped(lane.make_run(run, spec_.interrupted));
+    const MakeRun& make =
+        run.settings.calls_only ? lane.make_calls : lane.make_run;
+    return CutShortIfStopped(make(run, spec_.interrupted));
   }
 
   raft::Result<CampaignResult> Finish() {
@@ -174,19 +218,37 @@ class Campaign {
     return std::move(result_);
   }
 
-  void AddCalls(const RunSpec& run, const RunResult& done) {
-    result_.record.coverage.Add({.histories = done.coverage.histories,
-                                 .undecided = done.coverage.undecided,
-                                 .workload = done.coverage.workload});
+  // A search that was to have clusters earns no pass with calls alone.
+  void AddCoverageOfCalls(const RunSpec& run, const RunResult& done) {
+    const RunCoverage& all = done.coverage;
+    result_.record.coverage.Add(
+        {.applied = run.only == kOnlyCalls ? all.applied : 0,
+         .histories = all.histories,
+         .undecided = all.undecided,
+         .workload = all.workload});
     AddHangsAndNondeterminism(run, done);
   }
 
-  // A search needs so many actions to include these runs of calls.
-  void AddViolationOfCalls(const Backend& backend, const RunSpec& run,
-                           const RunResult& done) {
-    AddViolation(run, done);
-    result_.fallen.back().actions_to_find =
-        result_.calls.runs * backend.ActionsPerRunOfCalls();
+  void AddCalls(const RunSpec& run, const RunResult& done, double seconds) {
+    const std::scoped_lock lock(mutex_);
+    result_.interrupted |= done.cut_short;
+    ++result_.calls.runs;
+    result_.calls.actions += done.record.actions;
+    result_.calls.seconds += seconds;
+    AddCoverageOfCalls(run, done);
+    EndRun(run, done, /*is_calls=*/true);
+  }
+
+  void EndRun(const RunSpec& run, const RunResult& done, bool is_calls) {
+    result_.seconds = Since(started_);
+    if (done.violation) AddViolation(run, done, is_calls);
+    if (result_.seconds - reported_ < 0.5) return;
+    reported_ = result_.seconds;
+    on_progress_(result_);
+  }
+
+  bool IsOutOfTime() const {
+    return spec_.time.count() != 0 && Clock::now() - started_ >= spec_.time;
   }
 
   void Watch(std::optional<Watchdog>& watchdog, const RunSpec& run) const {
@@ -206,22 +268,26 @@ class Campaign {
   std::optional<uint64_t> NextSeed() {
     const std::scoped_lock lock(mutex_);
     const uint64_t started = next_seed_ - spec_.first.seed;
+    const uint64_t actions = spec_.first.only == kOnlyCalls
+                                 ? result_.calls.actions
+                                 : result_.actions;
     const bool over =
         error_.has_value() || result_.stopped_by_hangs ||
         (spec_.until_violation && result_.violations > 0) ||
         (spec_.runs != 0 && started >= spec_.runs) ||
-        (spec_.actions != 0 && result_.actions >= spec_.actions) ||
-        (spec_.time.count() != 0 && Clock::now() - started_ >= spec_.time);
+        (spec_.actions != 0 && actions >= spec_.actions) || IsOutOfTime();
     if (over) return std::nullopt;
     if (spec_.interrupted != nullptr && spec_.interrupted->load()) {
       result_.interrupted = true;
       return std::nullopt;
     }
+    if (runs_of_calls_ != 0) ++result_.seeds_of_calls;
     return next_seed_++;
   }
 
   void Add(const RunSpec& run, const RunResult& done, double seconds) {
     const std::scoped_lock lock(mutex_);
+    parents_.erase(run.seed);
     result_.interrupted |= done.cut_short;
     if (done.strategy.empty()) return;  // Its subject did not reply in time.
     ++result_.runs;
@@ -246,11 +312,7 @@ class Campaign {
     if (run.parent) ++result_.variations;
     if (spec_.guide) result_.guide.Add(done);
     if (run.looks) result_.discovery.Add(run.seed, done.features);
-    result_.seconds = Since(started_);
-    if (done.violation) AddViolation(run, done);
-    if (result_.seconds - reported_ < 0.5) return;
-    reported_ = result_.seconds;
-    on_progress_(result_);
+    EndRun(run, done, /*is_calls=*/false);
   }
 
   void AddExpected(const RunSpec& run, const RunResult& done) {
@@ -298,19 +360,25 @@ class Campaign {
     fallen.transcript = done.repetition.transcript;
   }
 
-  void AddViolation(const RunSpec& run, const RunResult& done) {
+  void AddViolation(const RunSpec& run, const RunResult& done, bool is_calls) {
     ++result_.violations;
+    // The calls count as the steps of clusters that are as much work.
+    const uint64_t actions = std::max(
+        result_.actions,
+        is_calls ? result_.calls.runs * actions_per_run_of_calls_ : 0);
     const std::string signature = SignatureOf(*done.violation);
     for (Fallen& fallen : result_.fallen) {
       if (fallen.signature != signature) continue;
       ++fallen.times;
+      if (is_calls) ++fallen.times_in_calls;
       KeepBetter(run, done, fallen);
       return;
     }
     result_.fallen.push_back({.seed = run.seed,
                               .signature = signature,
+                              .times_in_calls = is_calls ? 1U : 0U,
                               .violation = *done.violation,
-                              .actions_to_find = result_.actions,
+                              .actions_to_find = actions,
                               .runs_to_find = result_.runs,
                               .seconds_to_find = result_.seconds,
                               .trace = done.trace.value(),
@@ -323,11 +391,16 @@ class Campaign {
   const std::function<void(const Fallen&)>& on_fallen_;
   const std::function<void(const CampaignResult&)>& on_progress_;
   const Clock::time_point started_;
-  WorkloadSizes sizes_;  // Constant once there are several threads.
+  // Constant once there are several threads:
+  uint64_t runs_of_calls_ = 0;  // Of each seed.
+  uint64_t actions_per_run_of_calls_ = 0;
+  RunResult measured_;
+  WorkloadSizes sizes_;
   std::mutex mutex_;
   // Guarded by the mutex:
   uint64_t next_seed_;
   CampaignResult result_;
+  RunningRecipes parents_;  // Only for a Successor.
   double reported_ = 0;
   uint64_t hangs_ = 0;  // In a row.
   std::optional<raft::Error> error_;

@@ -55,6 +55,8 @@ struct CampaignSpec {
   // False for another Raft or state machine, whose rates nobody has measured.
   bool requires_goals = true;
   bool allows_constant_results = false;  // See SearchRecord.
+  // If true, a Successor reports a crash or a hang as the last violation.
+  bool survives_crash = false;
   // If set, most runs vary a recipe that it selects. It knows this at the
   // start.
   std::optional<Guide> guide;
@@ -68,6 +70,7 @@ struct Fallen {
   uint64_t seed = 0;
   std::string signature;  // See minimize.h.
   uint64_t times = 1;     // How often it was seen, this one included.
+  uint64_t times_in_calls = 0;  // Of those, in runs of calls alone.
   invariants::Violation violation;
   uint64_t actions_to_find = 0;  // Of the whole campaign, about.
   uint64_t runs_to_find = 0;     // The same.
@@ -109,6 +112,7 @@ struct CampaignResult {
   Guide guide;
   uint64_t variations = 0;  // The runs that had a parent.
   Spent calls;              // Of calls alone. The other counts omit these.
+  uint64_t seeds_of_calls = 0;
 };
 
 // Runs until a limit is reached. `on_fallen` and `on_progress` (at most twice a

@@ -60,7 +60,9 @@ double Rate(uint64_t actions, double seconds) {
 }
 
 uint64_t LastSeed(const CampaignReport& report) {
-  return report.spec.first.seed + std::max<uint64_t>(report.result.runs, 1) - 1;
+  const CampaignResult& result = report.result;
+  return report.spec.first.seed +
+         std::max({result.runs, result.seeds_of_calls, uint64_t{1}}) - 1;
 }
 
 std::string Seeds(const CampaignReport& report) {
@@ -81,23 +83,28 @@ std::string_view LevelOf(const Fallen& fallen) {
 // Who ran what, and how fast.
 std::string Work(const CampaignReport& report) {
   const CampaignResult& result = report.result;
-  std::string text = fmt::format(
-      "raftproof {}{}{}: run {}\n"
-      "{}\n\n"
-      "{} actions in {:.1f} s, {:.0f} per second; {}, {}\n",
-      raft::kVersion, report.commit.empty() ? "" : " of ", report.commit,
-      report.options, Wrapped(kWhatActionsAre, TerminalWidth()), result.actions,
-      result.seconds, Rate(result.actions, result.seconds),
-      Plural(result.runs, "run"), Seeds(report));
+  std::string text =
+      fmt::format("raftproof {}{}{}: run {}\n", raft::kVersion,
+                  report.commit.empty() ? "" : " of ", report.commit,
+                  report.options);
+  const bool has_clusters = result.runs != 0 || result.calls.runs == 0;
+  if (has_clusters) {
+    text += fmt::format(
+        "{}\n\n{} actions in {:.1f} s, {:.0f} per second; {}, {}\n",
+        Wrapped(kWhatActionsAre, TerminalWidth()), result.actions,
+        result.seconds, Rate(result.actions, result.seconds),
+        Plural(result.runs, "run"), Seeds(report));
+  }
   for (const auto& [strategy, spent] : result.by_strategy) {
     text += fmt::format("  {:<8} {:>14} {:>13} actions {:>10.0f}/s\n",
                         strategy, Plural(spent.runs, "run"), spent.actions,
                         Rate(spent.actions, spent.seconds));
   }
   if (result.calls.runs != 0) {
-    text += fmt::format("before those, {} of the state machine alone in {}\n",
+    text += fmt::format("{} of the state machine alone in {:.1f} s; {}, {}\n",
                         Plural(result.calls.actions, "call"),
-                        Plural(result.calls.runs, "run"));
+                        result.calls.seconds, Plural(result.calls.runs, "run"),
+                        Seeds(report));
   }
   if (result.variations != 0) {
     text += fmt::format("{} varied a recipe\n", Plural(result.variations, "run"));
@@ -229,6 +236,7 @@ nlohmann::json JsonOf(const Fallen& fallen, const std::string& folder) {
           {"evidence", fallen.violation.evidence},
           {"signature", fallen.signature},
           {"times", fallen.times},
+          {"times_in_calls", fallen.times_in_calls},
           {"outside_fault_model", OutsideFaultModel(fallen.trace.setup)},
           {"strategy", fallen.trace.strategy},
           {"seed", fallen.seed},
@@ -352,8 +360,11 @@ std::string PathOf(const std::string& folder, const Fallen& fallen) {
 std::string TextOf(const CampaignReport& report) {
   const bool verdict_first =
       report.opens_with_violations && report.result.violations != 0;
+  SearchVerdict verdict = Judge(report.result.record);
+  verdict.lists_only_own_goals &= !report.counters;
   std::string text = (verdict_first ? Verdict(report) + "\n" : "") +
-                     Work(report) + Summary(report);
+                     Work(report) +
+                     (verdict.lists_only_own_goals ? "" : Summary(report));
   if (report.counters) {
     text += "\n" + Counters(report) +
             "`raftproof explain NAME` describes a counter.\n";
@@ -362,7 +373,7 @@ std::string TextOf(const CampaignReport& report) {
     text += TextOf(GuaranteeOf(report), report.result.runs);
   }
   text += MeasurementsText(report.result.record.coverage) +
-          OmissionsText(Judge(report.result.record), TerminalWidth());
+          OmissionsText(verdict, TerminalWidth());
   if (!verdict_first) text += "\n" + Verdict(report);
   return text + FaultModelParagraph(report.result);
 }

@@ -22,7 +22,7 @@ std::string ReproduceCommand(const RunSpec& run,
     command += fmt::format(" --from {} --step {}", ShellWord(run.from_path),
                            run.from->actions.size());
   }
-  if (!run.calls_first) command += " --no-calls-first";
+  if (!run.only.empty()) command += " --only " + run.only;
   if (run.no_node) command += " --no-node";
   if (run.guided) command += " --guided";
   if (run.parent) command += " --vary " + ShellWord(ToText(*run.parent));

@@ -227,28 +227,34 @@ raft::Result<RunResult> Runner::RunOnce(const RunSpec& spec,
 raft::Result<RunResult> Runner::RunOn(Backend& backend, const RunSpec& spec,
                                       const std::atomic<bool>* interrupted,
                                       Trace& trace) {
-  Random random(spec.seed);
+  Random random(spec.draws.value_or(spec.seed));
   raft::Result<Cluster> cluster = DrawCluster(backend, spec, random);
   if (!cluster) return std::unexpected(cluster.error());
   SetCluster(trace, *cluster);
   trace.seed = spec.seed;
   actions_.clear();
+  const World* started = nullptr;
   const RunInProgress running([&] {
     Trace so_far = trace;
     so_far.actions = actions_;
+    if (so_far.subject && started != nullptr)
+      so_far.subject->inputs = InputsOf(*started);
     return so_far;
   });
   if (cluster->settings.isolation_ms != 0) backend.StopWhen(interrupted);
   World world = StartIsolated(backend, *cluster,
                               [&] { return RunInChild(spec, random); });
+  started = &world;
   raft::Result<RunResult> result =
       RunIn(world, spec, random, world.crash ? nullptr : interrupted);
+  started = nullptr;
   if (!result) return result;
   if (const auto& error = backend.error()) return std::unexpected(*error);
   result->hung = backend.hung();
   result->recipe.cluster.options = std::move(cluster->settings.options);
   trace.strategy = result->strategy;
-  if (trace.subject && result->violation) {
+  // A state machine's destructor may still crash.
+  if (trace.subject && (result->violation || backend.TestsAStateMachine())) {
     trace.subject->inputs = InputsOf(world);
   }
   return result;

@@ -30,6 +30,8 @@ namespace harness {
 // Everything that a run depends on.
 struct RunSpec {
   uint64_t seed = 1;
+  // If set, it seeds the run's generator. A seed has several runs of calls.
+  std::optional<uint64_t> draws;
   uint64_t steps = 2000;  // Actions, unless something falls before.
   bool shortens = false;  // A lively run has only half of them.
   // A name of the table of strategies; empty: drawn from the seed.
@@ -47,8 +49,8 @@ struct RunSpec {
   // If set, the run is a variation of this recipe. The seed decides what
   // changes; `pinned` and `strategy` still hold.
   std::shared_ptr<const RunRecipe> parent;
-  // Its search begins with runs of calls alone, if the backend has them.
-  bool calls_first = true;
+  // kOnlyCalls, kOnlyClusters or empty: what its search makes of each seed.
+  std::string only;
   bool no_node = false;      // Its search gives no seed to the threaded node.
   SubjectSettings settings;  // Without the name and the options.
   // If set, the run has the cluster of this trace and begins with its actions.
@@ -132,18 +134,6 @@ raft::Result<RunResult> CutShortIfStopped(raft::Result<RunResult> result);
 inline bool ChecksDeterminism(const Backend& backend, uint64_t run) {
   return (run <= 2 || run % 50 == 0) && backend.can(Capability::kChildProcess);
 }
-
-// The number of runs of calls alone that precede a search of about `actions`
-// actions. They have the seeds from that of its `first` run on.
-uint64_t CountRunsOfCalls(const Backend& backend, const RunSpec& first,
-                          uint64_t actions);
-// The run of calls alone that a search with the run `run` has for that seed.
-// Its length depends on the seed: of 64 consecutive seeds, half have 40 calls
-// and one has 4,000. Large requests and results shorten it.
-RunSpec RunOfCalls(const RunSpec& run, const WorkloadSizes& sizes);
-// The run of calls alone that measures a state machine. It is the same for all
-// seeds, so that a run of a search repeats by itself.
-RunSpec MeasuringRun(const RunSpec& run);
 
 // Returns the cluster of the run. kBadConfig.
 raft::Result<Cluster> DrawCluster(const Backend& backend, const RunSpec& spec,

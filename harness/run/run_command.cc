@@ -76,6 +76,12 @@ void ShowProgress(const CampaignResult& result, double& last_line_at) {
   const bool terminal = isatty(STDERR_FILENO) != 0;
   if (!terminal && result.seconds - last_line_at < 10) return;
   last_line_at = result.seconds;
+  if (result.calls.runs != 0) {
+    return ShowProgressLine(fmt::format(
+        "{:.0f} s  {} violations  {} calls alone  {} runs  {} actions",
+        result.seconds, result.violations, result.calls.actions, result.runs,
+        result.actions));
+  }
   ShowProgressLine(fmt::format(
       "{:.0f} s  {} violations  {} runs  {} actions  {}/s  {} elections",
       result.seconds, result.violations, result.runs, result.actions,
@@ -253,6 +259,7 @@ int Search(Options& options) {
     spec.first.steps = DefaultSteps(**backend);
     spec.first.shortens = spec.first.steps == RunSpec().steps;
   }
+  spec.survives_crash = (*backend)->TestsAStateMachine() && !options.no_minimize;
   const std::string name = (*backend)->info().name;
   const bool has_levels = !(*backend)->can(Capability::kValues);
   auto result = RunAloud(options);
@@ -381,9 +388,10 @@ void AddRunCommand(CLI::App& app, int& exit_code,
   run->add_flag("--no-minimize", options->no_minimize,
                 "do not minimize failing traces");
   if (backends.standard == nullptr) {
-    run->add_flag_callback(
-        "--no-calls-first", [&spec] { spec.first.calls_first = false; },
-        "do not begin with calls of the state machine alone");
+    run->add_option("--only", spec.first.only,
+                    "`calls` of the state machine alone, or `clusters`; by "
+                    "default each gets half of the work")
+        ->check(CLI::IsMember({"calls", "clusters"}).description(""));
     AddAllowConstantResults(*run, spec);
   }
   run->add_flag("--counters", options->counters,

@@ -8,6 +8,7 @@
 #include "harness/strategy/bytes.h"
 #include "harness/strategy/schedule/schedule.h"
 #include "harness/strategy/schedule/space.h"
+#include "harness/trace/calls_input.h"
 #include "harness/trace/files.h"
 #include "harness/trace/replay.h"
 
@@ -75,6 +76,7 @@ raft::Result<Trace> ReadTraceOrBytes(const std::string& path) {
 raft::Result<Trace> ParseTraceOrBytes(const std::string& bytes,
                                       const std::string& path,
                                       const OpenBackend& node) {
+  if (IsCallsInput(bytes)) return ReadCallsInput(bytes, node);
   raft::Result<Trace> trace = IsScheduleText(bytes)
                                   ? FromSegments(bytes, path, node)
                                   : ParseTrace(bytes);

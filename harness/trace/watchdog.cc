@@ -18,6 +18,7 @@
 #include "harness/action/crash/isolation.h"
 #include "harness/flags/printable_length.h"
 #include "harness/trace/files.h"
+#include "harness/trace/successor.h"
 #include "raft/base/check.h"
 
 // Null unless a sanitizer runtime is linked.
@@ -155,7 +156,7 @@ void Watchdog::Watch(std::string_view activity, std::string_view command,
   report_prefix_ = fmt::format("\nraftproof: {} ", activity);
   withheld_ = fmt::format("  reproduce it: {}\n", command);
   if (!options_.advice.empty() && !command.contains(" --isolate") &&
-      !command.contains(" --subject")) {
+      !command.contains(" --subject") && !Successor::IsWaiting()) {
     withheld_ += "  " + options_.advice + "\n";
   }
   report_suffix_ = "\n";
@@ -315,6 +316,7 @@ bool Watchdog::KeepTrace(bool hangs) const {
   } else {
     fmt::print(stderr, "  full trace: {}\n", path);
   }
+  if (written) Successor::HandOver(trace);
   return written.has_value();
 }
 

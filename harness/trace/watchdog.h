@@ -45,7 +45,7 @@ struct WatchdogOptions {
 //
 // The process then ends as it would have without a watchdog. A thread that
 // exceeds its limit gets a similar report, and the process ends with SIGXCPU.
-// After a call of exit, it ends with code 1.
+// After a call of exit, it ends with code 1. A Successor replaces these ends.
 // harness/support/crash_report.py parses these lines.
 //
 // The limit counts this thread's CPU time since its last action began, so

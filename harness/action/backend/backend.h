@@ -89,7 +89,7 @@ class Backend {
   virtual std::vector<std::string> Doubts() const { return {}; }
   // True if the user's code does not supply what the invariant needs.
   virtual bool Lacks(std::string_view /*invariant*/) const { return false; }
-  // A search begins with one run of calls alone for so many of its actions.
+  // A run of calls alone is about as much work as so many steps of a cluster.
   // 0: the backend has no such runs.
   virtual uint64_t ActionsPerRunOfCalls() const { return 0; }
   bool TestsAStateMachine() const { return ActionsPerRunOfCalls() != 0; }

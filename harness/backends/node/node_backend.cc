@@ -79,10 +79,10 @@ class NodeBackend final : public Backend {
   Cluster DefaultCluster() const override { return DefaultNodeCluster(); }
 
   // The library's own workloads test the node. An instance on disk costs as
-  // much as a node does.
+  // much as a node does. docs/benchmarks.md has the resulting share.
   uint64_t ActionsPerRunOfCalls() const override {
     if (workloads_.size() > 1) return 0;
-    return workloads_.front().open == nullptr ? 4'000 : 40'000;
+    return workloads_.front().open == nullptr ? 200 : 1'000;
   }
 
   std::vector<std::string> Unchecked(
@@ -245,6 +245,12 @@ raft::Result<std::shared_ptr<Backend>> OpenNodeBackend(
                         "a workload needs `make` and `command`, or `open` in "
                         "place of `make`, and its "
                         "`model` needs both of its fields or neither");
+    }
+    if (HasPreviousRelease(workload) &&
+        (workload.open == nullptr) != (workload.open_previous == nullptr)) {
+      return raft::Fail(raft::ErrorCode::kBadConfig,
+                        "a workload with a previous release needs both `open` "
+                        "and `open_previous`, or neither");
     }
     if (auto valid = Validate(workload.properties); !valid)
       return std::unexpected(valid.error());

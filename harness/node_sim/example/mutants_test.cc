@@ -22,13 +22,12 @@ namespace {
 // The limit on runs stands for a time, and keeps the test deterministic. A
 // cluster's failure ends as a few calls too.
 void ExpectCause(const Workload& mutant, std::string_view cause) {
-  for (const bool calls_first : {true, false}) {
-    SCOPED_TRACE(calls_first ? "calls first" : "only clusters");
+  for (const std::string only : {"calls", "clusters"}) {
+    SCOPED_TRACE(only);
     const SimulationResult result = Simulate(
-        mutant,
-        {.runs = 300, .out = testing::TempDir(), .calls_first = calls_first});
+        mutant, {.runs = 300, .out = testing::TempDir(), .only = only});
     ASSERT_FALSE(result);
-    EXPECT_EQ(result.runs == 0, calls_first);
+    EXPECT_EQ(result.runs == 0, only == "calls");
     EXPECT_TRUE(result.evidence.contains(cause)) << result.evidence;
     EXPECT_TRUE(result.explanation.starts_with(
         "The calls of the state machine, without a cluster"));

@@ -34,7 +34,7 @@ class ProgramTest(unittest.TestCase):
     def test_a_violation_is_replayed_minimized_and_shown(self):
         # One node fails before the liveness phase, whose unrolling lengthens a trace.
         found, = self.report(1, BROKEN_BANK, "--until-violation", "--strategy=random",
-                             "--nodes=1", "--no-minimize", "--no-calls-first")["violations"]
+                             "--nodes=1", "--no-minimize", "--only=clusters")["violations"]
         self.assertEqual(found["signature"],
                          "replicas_match_reference: retry_applied_twice")
         self.assertIn("took effect twice",
@@ -63,6 +63,18 @@ class ProgramTest(unittest.TestCase):
         for search in "run", "explore":
             self.assertIn("no cluster to continue",
                           self.call(2, BROKEN_BANK, search, "--from", trace))
+
+    def test_calls_continue_after_a_violation_and_run_alone(self):
+        report = self.report(1, BROKEN_BANK, "--only=calls", "--runs=5", "--no-minimize")
+        self.assertEqual((report["runs"], report["last_seed"]), (0, 5))
+        self.assertGreater(report["violations"][0]["times_in_calls"], 1)
+        self.assertIn("no cluster ran", self.call(0, BANK, "run", "--only=calls", "--runs=2"))
+
+    def test_a_pass_lists_the_librarys_goals_only_on_request(self):
+        printed = self.call(0, BANK, "run", "--runs=1")
+        self.assertRegex(printed, r"commands: \d+")
+        self.assertNotRegex(printed, "Coverage goals|elections")
+        self.assertIn("Coverage goals", self.call(0, BANK, "run", "--runs=1", "--counters"))
 
     def test_accept_stores_the_new_results_of_a_stale_trace(self):
         trace = self.folder / self.report(1, BROKEN_BANK, "--until-violation")["violations"][0]["minimized"]["trace"]

@@ -102,11 +102,13 @@ TEST(Lifetimes, AStateMachineMayKeepPayloads) {
   EXPECT_TRUE(SimulateEcho(Keeps::kPayloads, {.seed = 64, .runs = 1}));
 }
 
-void ExpectKeptView(Keeps keeps, bool calls_first) {
+void ExpectKeptView(Keeps keeps, const std::string& only) {
   SCOPED_TRACE(static_cast<int>(keeps));
-  const SimulationOptions options = {.calls_first = calls_first};
+  SimulationOptions options = {.only = only};
   if (raft::PoolBytesMax() == 0) {  // AddressSanitizer reports it first.
-    EXPECT_DEATH((void)SimulateEcho(keeps, options), "heap-use-after-free");
+    options.minimize_seconds = 1e-9;
+    EXPECT_THAT(SimulateEcho(keeps, options).evidence,
+                testing::HasSubstr("heap-use-after-free"));
     return;
   }
   EXPECT_THAT(SimulateEcho(keeps, options).evidence,
@@ -118,9 +120,9 @@ TEST(Lifetimes, EachKeptViewIsFoundAndNamed) {
   for (const Keeps keeps :
        {kViewOfEntry, kViewOfReleasedPayload, kPointerToEntry, kViewOfContext,
         kViewOfQuery, kViewOfSnapshot, kViewOfPiece, kViewInPicture}) {
-    ExpectKeptView(keeps, /*calls_first=*/true);
+    ExpectKeptView(keeps, "calls");
   }
-  ExpectKeptView(kViewOfEntry, /*calls_first=*/false);
+  ExpectKeptView(kViewOfEntry, "clusters");
 }
 
 }  // namespace

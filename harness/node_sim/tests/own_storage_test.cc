@@ -241,14 +241,14 @@ Workload WithOwnLog(DiskBug bug, bool real_folders = false) {
 
 void ExpectCause(const Workload& workload, const std::string& cause,
                  uint64_t seed = 1) {
-  for (const bool calls_first : {true, false}) {
+  for (const bool has_calls : {true, false}) {
     const SimulationResult result = Simulate(
         workload, {.seed = seed,
-                   .steps = calls_first ? 2000U : 600U,
+                   .steps = has_calls ? 2000U : 600U,
                    .minimize_seconds = workload.real_folders ? 1.0 : 0.0,
-                   .calls_first = calls_first});
+                   .only = has_calls ? "calls" : "clusters"});
     EXPECT_TRUE(result.evidence.contains("Cause: " + cause)) << result.evidence;
-    EXPECT_EQ(result.runs == 0, calls_first);
+    EXPECT_EQ(result.runs == 0, has_calls);
     EXPECT_EQ(ReplayTrace(workload, result.trace_path).evidence,
               result.evidence);
   }

@@ -42,7 +42,7 @@ TEST(ReadableFailures, LongResultsShowTheirFirstDifference) {
 TEST(ReadableFailures, TheCallsOfAClusterShowItToo) {
   const SimulationResult found =
       Search(WorkloadOf<LongResults>(),
-             {.minimize_seconds = 1e-9, .calls_first = false});
+             {.minimize_seconds = 1e-9, .only = "clusters"});
   EXPECT_THAT(found.explanation, ContainsRegex("(gets|got) [^,]*aWRONGz"));
 }
 

@@ -115,7 +115,7 @@ TEST(LargeState, ASnapshotAboveTheDefaultChunkSizeIsSentInChunks) {
                 .steps = 300,
                 .set = {"snapshot_chunk_bytes=4194304", "identity=checked",
                         "snapshot_every=1", "log_kept=0", "log_kept_max=0"},
-                .calls_first = false});
+                .only = "clusters"});
   EXPECT_TRUE(result);
   EXPECT_FALSE(Misses(result, "snapshot installed"));
 }
@@ -142,7 +142,7 @@ TEST(LargeState, ATraceRecordsTheScaledLimits) {
                               .runs = 1,
                               .minimize_seconds = 1e-9,
                               .out = out,
-                              .calls_first = false});
+                              .only = "clusters"});
     const Trace trace =
         ReadTrace(fmt::format("{}/user_property-{}.textproto", out, seed))
             .value();

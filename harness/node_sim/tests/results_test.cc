@@ -7,6 +7,7 @@
 
 #include <array>
 #include <csignal>
+#include <cstdlib>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -189,6 +190,7 @@ TEST(FailureDeathTest, ACrashPrintsALongCommandOnlyWithoutATrace) {
                                    return "";
                                  }}),
                    {.out = out, .vary = LongRecipe()});
+    std::_Exit(1);  // In its successor.
   };
   EXPECT_DEATH(crash(testing::TempDir()), "(SIGABRT|sanitizer)\n  full trace");
   EXPECT_DEATH(crash("/dev/null/out"), "reproduce it: .*burst");

@@ -1,6 +1,7 @@
 #include "harness/node_sim/simulation.h"
 
 #include <gtest/gtest.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <atomic>
@@ -12,6 +13,7 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <utility>
 
 #include "harness/node_sim/workload.h"
@@ -103,9 +105,9 @@ class EitherSearch : public testing::TestWithParam<bool> {
  protected:
   static SimulationResult Search(const Workload& workload) {
     SimulationOptions options = Quickly();
-    options.calls_first = GetParam();
+    options.only = GetParam() ? "calls" : "clusters";
     SimulationResult result = Simulate(workload, options);
-    EXPECT_EQ(result.runs == 0, GetParam() && !result);
+    EXPECT_EQ(result.runs == 0, GetParam());
     return result;
   }
 };
@@ -126,7 +128,7 @@ TEST(Simulate, NamesTheRecipeThatRepeatsAGuidedRun) {
   SimulationOptions options = Quickly();
   options.steps = 600;
   options.runs = 1000;
-  options.calls_first = false;
+  options.only = "clusters";
   SimulationResult found;
   // The bug appears late. A few runs are fresh draws even then.
   for (int sound = 2000; sound < 6000 && found.vary.empty(); sound += 400) {
@@ -147,7 +149,7 @@ TEST(Simulate, NamesTheRecipeThatRepeatsAGuidedRun) {
   EXPECT_NE(actions(1), of_that_run);
   options.vary = found.vary;
   EXPECT_EQ(actions(1), of_that_run);
-  options.calls_first = true;
+  options.only = "";
   EXPECT_EQ(Simulate(Counting(), options).calls, 0U);
   options.vary = "pct:1";
   EXPECT_TRUE(Simulate(Counting(), options).error.contains("not one of"));
@@ -285,12 +287,20 @@ TEST(Simulate, RejectsInvalidInput) {
   EXPECT_FALSE(ReplayTrace(Counting(), "missing.textproto"));
 }
 
+// Another thread leaves the process without a successor.
+void SimulateBesideAThread(const Workload& workload,
+                           const SimulationOptions& options) {
+  std::thread(pause).detach();
+  (void)Simulate(workload, options);
+}
+
 TEST(SimulateDeathTest, ReportsACrashWithItsSeed) {
   SimulationOptions options = Quickly();
   options.seed = 70;
   EXPECT_DEATH(
-      (void)Simulate(CountingUntil([] { std::raise(SIGSEGV); }), options),
-      "(crashed|stopped by a sanitizer)(.|\n)*seed = 7[0-9]");
+      SimulateBesideAThread(CountingUntil([] { std::raise(SIGSEGV); }),
+                            options),
+      "(crashed|stopped by a sanitizer)(.|\n)*seed = 7[0-9].*add .isolate");
 }
 
 TEST(SimulateDeathTest, ReportsAnEndlessLoopWithItsSeed) {
@@ -300,7 +310,8 @@ TEST(SimulateDeathTest, ReportsAnEndlessLoopWithItsSeed) {
   SimulationOptions options = Quickly();
   options.seed = 70;
   options.watchdog_seconds = 0.5;
-  EXPECT_DEATH((void)Simulate(CountingUntil(loop), options), "seed = 7[0-9]");
+  EXPECT_DEATH(SimulateBesideAThread(CountingUntil(loop), options),
+               "seed = 7[0-9]");
 }
 
 TEST(SimulateDeathTest, AFuzzInputWithAViolationAborts) {

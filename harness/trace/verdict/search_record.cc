@@ -8,6 +8,7 @@
 #include <set>
 #include <string_view>
 
+#include "harness/action/check_properties.h"
 #include "harness/flags/wrap.h"
 #include "harness/world/printable.h"
 
@@ -85,6 +86,7 @@ SearchRecord BeginRecord(const Backend& backend, const Cluster& cluster,
   SearchRecord record;
   record.requested.assign(pinned.begin(), pinned.end());
   record.without = settings.without;
+  record.tests_a_state_machine = backend.TestsAStateMachine();
   record.doubts = backend.Doubts();
   record.coverage.Add({.ignored = Unreported(settings)});
   const NoEffect ineffective = backend.IneffectiveSettings(cluster);
@@ -125,6 +127,8 @@ SearchVerdict Judge(const SearchRecord& record) {
   SearchVerdict verdict;
   verdict.goals = coverage.Applicable();
   verdict.not_reached = coverage.NotReached();
+  verdict.own_goals = coverage.user_goals().size();
+  verdict.lists_only_own_goals = record.tests_a_state_machine;
   // Violations may have ended every run before any input came.
   if (record.violations == 0 || record.violations < coverage.runs_with_inputs())
     verdict.missing_inputs = coverage.missing_inputs();
@@ -153,10 +157,16 @@ SearchVerdict Judge(const SearchRecord& record) {
 }
 
 std::string OmissionsText(const SearchVerdict& verdict, size_t width) {
+  std::vector<std::string> missed = verdict.not_reached;
+  std::erase_if(missed, [&verdict](const std::string& goal) {
+    return verdict.lists_only_own_goals && !goal.starts_with(kUserGoalPrefix);
+  });
+  const size_t goals =
+      verdict.lists_only_own_goals ? verdict.own_goals : verdict.goals;
   std::string text =
       ListParagraph(fmt::format("Coverage goals not reached ({} of {})",
-                                verdict.not_reached.size(), verdict.goals),
-                    verdict.not_reached, width) +
+                                missed.size(), goals),
+                    missed, width) +
       ListParagraph("Ignored or not checked", verdict.ignored, width) +
       InputsParagraph(verdict.missing_inputs, width);
   if (!verdict.without.empty())

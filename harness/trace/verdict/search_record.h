@@ -18,6 +18,7 @@ struct SearchRecord {
   bool is_replay = false;              // It needs no action of its own.
   std::vector<std::string> requested;  // Settings and bounds, as `name=value`.
   NoEffect ineffective;  // The requests and properties that cannot take effect.
+  bool tests_a_state_machine = false;  // A user's.
   // Only the results of the user's state machine can show a bug of it.
   bool needs_varying_results = false;
 
@@ -53,6 +54,8 @@ struct SearchVerdict {
   // The omissions.
   size_t goals = 0;                      // That applied.
   std::vector<std::string> not_reached;  // The user's own goals come first.
+  size_t own_goals = 0;                  // Of `goals`, the user's.
+  bool lists_only_own_goals = false;     // In OmissionsText.
   std::vector<std::string> ignored;
   MissingInputs missing_inputs;  // These are also in `ignored`.
   std::vector<std::string> without;

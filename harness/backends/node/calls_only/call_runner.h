@@ -1,5 +1,5 @@
 // CallRunner: makes a node's calls on a state machine, without a cluster.
-// docs/testing-your-state-machine.md#calls-first lists its actions.
+// docs/testing-your-state-machine.md#calls-alone lists its actions.
 #pragma once
 
 #include <cstdint>

@@ -11,6 +11,7 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "harness/node_sim/simulation.h"
 #include "raft/cluster/state_machine.h"
@@ -124,13 +125,13 @@ SimulationOptions InTempDir(SimulationOptions options = {}) {
   return options;
 }
 
-TEST(CallsFirst, ExplainsEachBugInAFewCallsFromAnySeed) {
+TEST(CallsAlone, ExplainsEachBugInAFewCallsFromAnySeed) {
   for (const QueueBug bug :
        {QueueBug::kForgetsCounter, QueueBug::kForgetsReply,
         QueueBug::kAcceptsOldRetry, QueueBug::kKeepsCachedReply}) {
     for (uint64_t seed = 1; seed < 10'000; seed += 1000) {
       const SimulationResult found =
-          Simulate(Queue(bug), InTempDir({.seed = seed}));
+          Simulate(Queue(bug), InTempDir({.seed = seed, .only = "calls"}));
       EXPECT_EQ(found.runs, 0U);
       EXPECT_LE(found.trace_actions, 10U) << found.explanation;
       EXPECT_THAT(found.explanation, HasSubstr(", expected \""));
@@ -138,7 +139,7 @@ TEST(CallsFirst, ExplainsEachBugInAFewCallsFromAnySeed) {
   }
 }
 
-TEST(CallsFirst, FindsAShorterListThatNoRemovalReaches) {
+TEST(CallsAlone, FindsAShorterListThatNoRemovalReaches) {
   // A count shows at a "peek", or at the 12th command. A snapshot lacks it.
   class Counter final : public raft::StateMachine {
     raft::Result<std::string> Apply(const raft::Entry& entry) override {
@@ -172,7 +173,7 @@ TEST(CallsFirst, FindsAShorterListThatNoRemovalReaches) {
   }
 }
 
-TEST(CallsFirst, TheExplanationNamesEachCallAndItsResult) {
+TEST(CallsAlone, TheExplanationNamesEachCallAndItsResult) {
   Workload workload = Queue(QueueBug::kForgetsCounter);
   workload.command = [](Draw& draw) {
     return fmt::format("1 {}{} take", draw.sequence(), draw.client());
@@ -188,19 +189,19 @@ TEST(CallsFirst, TheExplanationNamesEachCallAndItsResult) {
                           "  3. apply take: got \"1\", expected \"2\"\n"));
 }
 
-TEST(CallsFirst, MakesOnlyTheCallsOfANodeAndChecksNoProperty) {
+TEST(CallsAlone, MakesOnlyTheCallsOfANodeAndChecksNoProperty) {
   Workload workload = Queue(QueueBug::kNone);
   workload.properties = {Always(
       "two nodes", [](const ClusterStatus& all) { return all.size() == 2; })};
-  // The number of runs of calls depends on the actions of the search.
+  // The number of runs of calls depends on the steps of a cluster's run.
   const SimulationResult result = Simulate(
-      workload, InTempDir({.runs = 1, .steps = 1'000'000, .set = {"nodes=3"}}));
+      workload, InTempDir({.runs = 1, .steps = 30'000, .set = {"nodes=3"}}));
   EXPECT_GT(result.calls, 10'000U);
   EXPECT_EQ(result.invariant, "user_property");
   EXPECT_EQ(result.runs, 1U);
 }
 
-TEST(CallsFirst, ItsSeedRepeatsAFailure) {
+TEST(CallsAlone, ItsSeedRepeatsAFailure) {
   const Workload workload = Queue(QueueBug::kKeepsCachedReply);
   const SimulationResult found = Simulate(workload, InTempDir());
   const SimulationResult again =
@@ -209,19 +210,50 @@ TEST(CallsFirst, ItsSeedRepeatsAFailure) {
   EXPECT_EQ(again.explanation, found.explanation);
 }
 
-TEST(CallsFirst, AnOptionTurnsItOff) {
-  const Workload workload = Queue(QueueBug::kNone);
-  SimulationOptions options = InTempDir({.runs = 1, .steps = 50});
-  EXPECT_GT(Simulate(workload, options).calls, 0U);
-  options.calls_first = false;
-  EXPECT_EQ(Simulate(workload, options).calls, 0U);
+TEST(CallsAlone, EachEngineMakesTheSameRunsByItself) {
+  const auto search = [](const std::string& only) {
+    return Simulate(Queue(QueueBug::kNone),
+                    InTempDir({.runs = 3, .only = only}));
+  };
+  const SimulationResult both = search("");
+  const SimulationResult calls = search("calls");
+  const SimulationResult clusters = search("clusters");
+  EXPECT_TRUE(both && calls && clusters);
+  EXPECT_EQ(std::pair(calls.calls, calls.actions), std::pair(both.calls, 0UL));
+  EXPECT_EQ(std::pair(clusters.calls, clusters.actions),
+            std::pair(0UL, both.actions));
+  EXPECT_THAT(search("nodes").error, HasSubstr("`only` must be"));
 }
 
-TEST(CallsFirst, AClustersFailureIsReducedToItsCalls) {
+TEST(CallsAlone, TheyKeepTheirShareOfALongSearch) {
+  const auto calls = [](uint64_t seed, uint64_t runs) {
+    return Simulate(Queue(QueueBug::kNone),
+                    InTempDir({.seed = seed,
+                               .runs = runs,
+                               .steps = 1,
+                               .set = {"nodes=1"}}))
+        .calls;
+  };
+  const uint64_t late = calls(257, 64);
+  EXPECT_GT(late, 64U * 100);
+  EXPECT_EQ(calls(1, 320), calls(1, 256) + late);
+}
+
+TEST(CallsAlone, TheyCannotFollowASettingOrARecipe) {
+  const Workload workload = Queue(QueueBug::kNone);
+  EXPECT_THAT(
+      Simulate(workload, {.runs = 1, .set = {"nodes=3"}, .only = "calls"}).error,
+      HasSubstr("nodes=3 cannot take effect"));
+  EXPECT_THAT(
+      Simulate(workload, {.vary = "random:1 drive=5", .only = "calls"}).error,
+      HasSubstr("takes no recipe"));
+}
+
+TEST(CallsAlone, AClustersFailureIsReducedToItsCalls) {
   for (const QueueBug bug : {QueueBug::kForgetsCounter, QueueBug::kForgetsReply,
                              QueueBug::kKeepsCachedReply}) {
     const SimulationResult found =
-        Simulate(Queue(bug), InTempDir({.runs = 2000, .calls_first = false}));
+        Simulate(Queue(bug), InTempDir({.runs = 2000, .only = "clusters"}));
     EXPECT_GT(found.runs, 0U);
     EXPECT_LE(found.trace_actions, 10U) << found.explanation;
     EXPECT_EQ(ReplayTrace(Queue(bug), found.trace_path).evidence,
@@ -229,7 +261,7 @@ TEST(CallsFirst, AClustersFailureIsReducedToItsCalls) {
   }
 }
 
-TEST(CallsFirst, AnIsolatedCrashIsAViolationWithAShortTrace) {
+TEST(CallsAlone, AnIsolatedCrashIsAViolationWithAShortTrace) {
   const SimulationResult found = Simulate(Queue(QueueBug::kCrashesInRestore),
                                           InTempDir({.isolate = true}));
   EXPECT_EQ(found.invariant, "no_panic");
