@@ -19,6 +19,7 @@ import time
 from harness.campaign import (acknowledged, attempts, coarse_keys, crashes, falls,
                               finish, records, runs, seeds, sightings)
 from harness.campaign.engines.engine import Budget
+from harness.campaign.engines.strategies import CALLS
 from harness.campaign.minimizer import Minimizer
 from harness.campaign.shares import Shares, weights_of
 from harness.campaign.signals import on_signals, waiting_for_children
@@ -245,13 +246,15 @@ class Campaign:
             incomplete=list(outcome.incomplete), idle=outcome.idle,
             ineffective=outcome.ineffective, doubt=outcome.doubt, ended=runs_ended,
             histories=outcome.histories, calls=outcome.calls, states=outcome.states,
-            models=outcome.models, outside=outside,
+            models=outcome.models, outside=outside, state_machine=outcome.state_machine,
             cut_short=bool(ended.finishing and not outcome.died and self.is_over()),
             died=int(bool(outcome.died)))
         runs.add_engine(self.rows, line)
         self.shares.spent[ended.engine.name] += seconds - ended.budget.seconds
-        for what in self.done:
-            self.done[what] += getattr(outcome, what)
+        # The limits apply to clusters, unless the campaign has none.
+        has_clusters = set(self.engines) != {CALLS}
+        self.done["runs"] += outcome.runs if has_clusters else end - first
+        self.done["actions"] += outcome.actions if has_clusters else outcome.actions_of_calls
         if outcome.died:
             self.failed.setdefault(
                 names[0] if names and outcome.falls[0].kind != "schedule" else ended.engine.name,

@@ -15,7 +15,7 @@ Record = dict[str, Any]
 class Status(enum.Enum):
     """The result of a replay. Among several traces, the first one here counts."""
     FAILS = "still reproduces"
-    INAPPLICABLE = "some of its actions do not apply; only a search can confirm a fix"
+    INAPPLICABLE = "some of its actions do not apply, or lack their requests; only a search can confirm a fix"
     PASSES = "does not reproduce"
     MASKED = "another violation ends its traces first, so it may remain"
     UNCHECKED = "this program lacks the violated property, so it may remain"
@@ -39,7 +39,8 @@ def replay(program: Any, trace: pathlib.Path, signature: str) -> Status:
         return Status.MASKED
     if report.get("lacks_check"):
         return Status.UNCHECKED
-    is_stale = report["no_ops"] > report["recorded"]["no_ops"] or report.get("original_is_stale")
+    is_stale = (report["no_ops"] > report["recorded"]["no_ops"] or report.get("drawn_requests")
+                or report.get("original_is_stale"))
     return Status.INAPPLICABLE if is_stale else Status.PASSES
 
 

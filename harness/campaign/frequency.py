@@ -44,9 +44,10 @@ def count(program: Any, words: Sequence[object], seconds: float) -> tuple[int, d
     with tempfile.TemporaryDirectory() as folder:
         report = program.ask("run", *words, "--no-minimize", "--out", folder,
                              seconds=60 + 10 * seconds) or {"runs": 0, "violations": []}
-    # `times` may include one run of calls alone, which `runs` does not.
-    return report["runs"], {falls.name_of(row["signature"]): min(row["times"], report["runs"])
-                            for row in report["violations"]}
+    # `runs` omits those of calls alone. An earlier program has at most one such violation.
+    return report["runs"], {
+        falls.name_of(row["signature"]): min(row["times"] - row.get("times_in_calls", 0), report["runs"])
+        for row in report["violations"]}
 
 
 def more_frequent(base: Any, change: Any, options: dict[str, tuple[str, ...]], seconds: float,

@@ -86,6 +86,8 @@ class LeftOut:
             used.update(name.partition("-")[0]
                         for name, row in run["engines"].items()
                         if row["runs"] or row["actions"] or row["died"] or row["calls"])
+            if any(row["calls"] for row in run["engines"].values()):
+                used.add("calls")  # Another engine may have made them.
             started.update(name.partition("-")[0] for name in run["engines"])
         self.fuzzers = sorted(name for name in started - used if name.endswith("_fuzz"))
         self.engines = [name for name in offered if name not in {*used, *self.fuzzers}]

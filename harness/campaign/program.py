@@ -76,8 +76,7 @@ class Program:
         os.environ["RAFTPROOF_COMMIT"] = self.build["commit"]
         self.build["version"] = self.version()
         if TOO_OLD.match(self.build["version"]):
-            raise Refused(f"{self.path} is {self.build['version']}; rebuild it with "
-                          "release 0.8.0 or later")
+            raise Refused(f"{self.path} is {self.build['version']}; rebuild it with this release")
         if " with " in self.build["version"] and self.has_state_machine:
             # Our commit does not identify the user's code.
             self.build |= {"commit": "", "state_machine": True}
@@ -97,7 +96,7 @@ class Program:
             facts = None
         if not isinstance(facts, dict) or not {"program", "strategies"} <= facts.keys():
             raise Refused(f"{self.path}: `explain --json` does not describe it; is this a "
-                          "raftproof program of release 0.8.0 or later?")
+                          "raftproof program of this release?")
         return facts
 
     @property

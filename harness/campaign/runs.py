@@ -81,9 +81,9 @@ def fold(journal):
             if line.get("doubt"):
                 run["inconclusive"][line["engine"]] = line["doubt"]
             run["fell"] = sorted({*run["fell"], *line["fell"]})
-            # Calls alone are a search only if their violation was to end the campaign.
-            calls = run.get("until_violation") and line.get("calls")
-            if (line["runs"] or line["actions"] or calls) and not line.get("idle"):
+            if line.get("state_machine"):
+                goals.add_counts(run.setdefault("state_machine", {}), line["state_machine"])
+            if (line["runs"] or line["actions"] or line.get("calls")) and not line.get("idle"):
                 run["searched"] = True
                 run["ineffective"][line["engine"]] = line.get("ineffective", {})
             if line.get("cut_short"):

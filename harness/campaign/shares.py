@@ -9,6 +9,7 @@ from harness.campaign.engines.engine import Engine
 STRATEGIES, CLUSTER_FUZZERS, OTHER_FUZZERS = "strategies", "cluster fuzzers", "other fuzzers"
 # The selected engines of a group divide its weight.
 WEIGHTS = {
+    "calls": 80,  # As much as a state machine's other engines together.
     "mixed": 40,
     "node": 35,
     "server": 20,

@@ -2,6 +2,7 @@
 15 lines. The report has the rest."""
 
 import shutil
+from collections.abc import Iterator
 
 from harness.campaign import called, failure, goals, runs, wording, work
 from harness.campaign.wording import count
@@ -19,6 +20,8 @@ def engine(kind, row):
         parts = [f"{count(row['models'], 'model')} completed"] * bool(row["models"])
         parts += [f"from states of {count(row['runs'], 'run')}"] * bool(row["runs"])
         return ", ".join([f"  {kind:<16} {count(row['states'], 'state'):>18}", *parts])
+    if kind == "calls":
+        return f"  {kind:<16} {count(row['calls'], 'run'):>18} of the state machine alone"
     line = f"  {kind:<16} {count(row['runs'], 'run'):>18}"
     if "fuzz" in kind:
         return f"{line}, after {count(row['replays'], 'replay')} of the corpus"
@@ -26,6 +29,17 @@ def engine(kind, row):
         return line
     line += f" {short(row['actions']):>8} actions {work.rate(row['actions'], row['seconds']):>7}/s"
     return line + (f", {count(row['calls'], 'run')} of calls alone" if row["calls"] else "")
+
+
+def of_state_machine(run: work.Record, total: work.Record) -> Iterator[str]:
+    """Its own counts and goals. Those of the library's clusters are in the report."""
+    if counts := total["state_machine"]:
+        yield ", ".join(f"{times:,} {name}" for name, times in counts.items())
+    if total["histories"]:
+        yield work.checks(total)
+    if reached := [f"{goal} ({times:,})" for goal, times in sorted(run["milestones"].items())
+                   if goals.is_own(goal)]:
+        yield from fitted("Coverage goals reached", reached, 2)
 
 
 def done(run):
@@ -37,6 +51,9 @@ def done(run):
            f"--seed {run['start']}" + f", shard {number} of {shards}" * (shards > 1))
     for kind, names in work.kinds_of(run["engines"]).items():
         yield engine(kind, work.total_of(run["engines"][name] for name in names))
+    if run["build"].get("state_machine"):
+        yield from of_state_machine(run, total)
+        return
     times = run["milestones"].get
     # A subject need not report its commit index.
     committed = f"{run['committed']:,} entries committed, " if run["committed"] else ""
@@ -75,7 +92,10 @@ def fitted(title, items, most):
 
 def left_out(run, has_more_engines, room=OMISSION_LINES_MIN):
     """Yields what the campaign did not test, in at most `room` lines."""
-    lists = dict(goals.lists(goals.LeftOut([run]).facts()))
+    left = goals.LeftOut([run])
+    if run["build"].get("state_machine"):
+        left.gaps = [gap for gap in left.gaps if goals.is_own(gap.goal)]
+    lists = dict(goals.lists(left.facts()))
     lists.pop(goals.STILL_SEARCHING, None)
     not_run = lists.pop(goals.NOT_RUN, None)
     room -= bool(not_run)

@@ -92,7 +92,7 @@ def ranges(numbers: list[int]) -> str:
     return ", ".join([*parts[:10], *["..."] * (len(parts) > 10)])
 
 
-def gaps_in_the_plan(last: list[Record], planned: Collection[int]) -> Iterator[str]:
+def gaps_in_the_plan(last: list[Record], planned: Collection[int], fails: bool) -> Iterator[str]:
     def subject(shards: list[Record]) -> str:
         numbers = sorted(run["shard"][0] for run in shards)
         return "the campaign" if len(planned) == 1 else f"shard{'s' * (len(numbers) > 1)} {ranges(numbers)}"
@@ -103,10 +103,12 @@ def gaps_in_the_plan(last: list[Record], planned: Collection[int]) -> Iterator[s
     for how, why in ((runs.UNFINISHED, "killed, or still running"), (runs.INTERRUPTED, "interrupted")):
         if shards := [run for run in last if run["how"] == how]:
             yield f"{subject(shards)} did not finish ({why})"
-    if not any(run["searched"] for run in last):
-        yield NO_ACTION
-    elif idle := [run for run in last if run["how"] == runs.DONE and not run["searched"]]:
-        yield f"{NO_ACTION} in {subject(idle)}"
+    has_search = any(run["searched"] for run in last)
+    unsearched = [run for run in last if not run["searched"] and (run["how"] == runs.DONE or not has_search)]
+    if (ended := [run for run in unsearched if run["fell"]]) and not fails:
+        yield f"known violations ended the search of {subject(ended)} at its start"
+    if idle := [run for run in unsearched if not run["fell"]]:
+        yield NO_ACTION if idle == last else f"{NO_ACTION} in {subject(idle)}"
 
 
 def tolerated(made: int, is_backend: bool) -> float:
@@ -185,6 +187,6 @@ def judge(store: Store, night: Sequence[Record], stored: Collection[Record], own
         hides &= not hidden
         which = f"in campaign {shards[0]['campaign']}, " * (len(campaigns) > 1)
         doubts += (which + doubt for doubt in
-                   (*defects_of(shards), *gaps_in_the_plan(shards, planned), *hidden))
+                   (*defects_of(shards), *gaps_in_the_plan(shards, planned, bool(states)), *hidden))
     return Verdict(states, sum(not violations[name]["inside_atlas"] for name in states),
                    len(known), doubts, hides)

@@ -9,7 +9,7 @@ from harness.support.formatting import short
 
 Record = dict[str, Any]
 # In the order in which they are listed, between the strategies and the fuzz targets.
-SINGLE = ("mixed", "guided", "node", "server", "rapidcheck", "explore")
+SINGLE = ("calls", "mixed", "guided", "node", "server", "rapidcheck", "explore")
 PROPERTIES = ("properties", "harness_properties")
 # The coverage goals that describe what a user's code went through.
 EVENTS = {"write acknowledged": "Writes acknowledged", "read answered": "Reads answered",
@@ -73,14 +73,18 @@ def counts(night: list[Record]) -> Record:
     total, reached = total_of(engines_of(night).values()), dict[str, int]()
     for run in night:
         goals.add_counts(reached, dict.fromkeys(run["could"], 0) | run["milestones"])
-    return total | {"goals": reached} | {
+    of_machine: dict[str, int] = {}
+    for run in night:
+        goals.add_counts(of_machine, run.get("state_machine", {}))
+    return total | {"goals": reached, "state_machine": of_machine} | {
         key: sum(run[key] for run in night) for key in ("committed", "undecided")}
 
 
 def own_counts(total: Record) -> dict[str, int]:
     """What a state machine or a subject went through, and its own coverage goals."""
     calls = {"Runs of calls alone": total["calls"]} if total["calls"] else {}
-    return {"Runs of clusters": total["runs"], **calls, "Entries committed": total["committed"],
+    of_machine = {name.capitalize(): times for name, times in total["state_machine"].items()}
+    return {**of_machine, "Runs of clusters": total["runs"], **calls, "Entries committed": total["committed"],
             **{label: total["goals"][goal] for goal, label in EVENTS.items() if goal in total["goals"]},
             "Histories checked for linearizability": total["histories"],
             "States explored": total["states"],

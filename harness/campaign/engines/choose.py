@@ -10,14 +10,18 @@ from harness.campaign.engines.models import EXPLORE, why_not_the_explorer
 from harness.campaign.engines.properties import RAPIDCHECK, why_not_rapidcheck
 from harness.campaign.engines.shared_options import only_for_run
 from harness.campaign.engines.strategies import (
+    CALLS,
     MIXED,
     NO_NODE,
     NODE,
+    ONLY,
     SERVER,
     SERVER_DRIVES,
     Strategy,
     backend_for,
     drive_of,
+    only_of,
+    why_not_calls,
     why_not_the_node,
     why_not_the_server,
 )
@@ -26,7 +30,7 @@ from harness.support.installation import HAS_CHECKOUT
 
 LONG_SECONDS = 600        # Campaigns that take all they can get.
 # Each returns why its engine cannot run with a program and options, or None.
-OBSTACLES = {NODE: why_not_the_node, SERVER: why_not_the_server,
+OBSTACLES = {CALLS: why_not_calls, NODE: why_not_the_node, SERVER: why_not_the_server,
              EXPLORE: why_not_the_explorer, RAPIDCHECK: why_not_rapidcheck}
 # The runs that these get in the default campaign. The small models come first.
 DEFAULT_RUNS = {EXPLORE: 4, RAPIDCHECK: 100}
@@ -112,6 +116,10 @@ def made(rows: table.Table, names: Iterable[str], context: table.Context, as_def
         for engine in engines:
             if isinstance(engine, Strategy) and engine.draws_its_backend():
                 engine.options.append(NO_NODE)
+    if CALLS in (engine.name for engine in engines):
+        for engine in engines:
+            if isinstance(engine, Strategy) and engine.name != CALLS:
+                engine.options += ONLY, "clusters"
     for engine in engines if as_default else ():
         engine.runs_max = DEFAULT_RUNS.get(engine.name, 0)
     return engines
@@ -130,6 +138,8 @@ def choose(store, program, options, run_options, say):
     is_long = options.seconds >= LONG_SECONDS
     takes_all = wants_all(options)
     names, built = requested(rows, options), {}
+    if only_of(run_options) == CALLS:
+        raise Unknown(f"{ONLY} {CALLS}: use --engines {CALLS}")
     if drive_of(run_options) in SERVER_DRIVES:
         if set(names) - {SERVER}:
             raise Unknown(f"only the engine {SERVER} runs drive={SERVER}")

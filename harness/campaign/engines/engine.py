@@ -15,6 +15,7 @@ from harness.campaign import called, seeds
 from harness.campaign.program import last_json
 
 INTERRUPTED = "the search was interrupted"  # The reason in a search's record.
+MACHINE_COUNTS = ("commands", "queries", "snapshots", "restores")
 UNDECIDED = "most histories were undecided"  # The campaign judges that of all slices together.
 
 
@@ -78,6 +79,8 @@ class Outcome:
     histories: int = 0  # That were checked for linearizability.
     undecided: int = 0  # Histories.
     calls: int = 0      # Runs of a state machine's calls alone. Not in `runs`.
+    actions_of_calls: int = 0  # The same for `actions`.
+    state_machine: dict = dataclasses.field(default_factory=dict)  # Its MACHINE_COUNTS.
     states: int = 0     # That the model checker explored.
     models: int = 0     # That it completed.
     milestones: dict = dataclasses.field(default_factory=dict)
@@ -109,8 +112,9 @@ class Outcome:
         A search that `is_bounded` may stop at any limit; the others only when the
         campaign interrupts them."""
         record = report["search"]
-        # Calls alone count only if their violation came before the first run.
-        self.idle = record["applied_actions"] == 0 and not (self.calls and self.falls and not self.runs)
+        self.idle = record["applied_actions"] == 0
+        if counts := record.get("state_machine"):
+            self.state_machine = {name: counts[name] for name in MACHINE_COUNTS}
         self.ineffective = record["ineffective"]
         self.histories = record["histories"]
         self.undecided = record["undecided_histories"]

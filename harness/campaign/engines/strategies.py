@@ -1,11 +1,14 @@
 """The strategies of `raftproof run` as engines."""
 
 import functools
+import itertools
 import re
 import shlex
 import signal
 import subprocess
 import tempfile
+from collections.abc import Sequence
+from typing import Any
 
 from harness.campaign import called, goals, guides, sightings
 from harness.campaign.engines.engine import Engine, Fell, Outcome, last_words, report_in
@@ -13,6 +16,7 @@ from harness.support import crash_report
 
 MIXED = "mixed"  # Each run draws a strategy.
 NODE = "node"    # The same, on the threaded node alone.
+CALLS = "calls"  # A state machine without a cluster.
 GUIDED = "guided"  # Most runs vary one that reached a rare coverage goal.
 SERVER = "server"  # Whole servers in virtual time.
 CORE = "core"
@@ -22,6 +26,7 @@ NODE_DRIVES = ("node", "5")
 SERVER_DRIVES = ("server", "6")
 # Without these options, `run` gives some of its seeds to the node.
 NO_NODE = "--no-node"
+ONLY = "--only"  # Without it, `run` gives half of its work to a state machine's calls.
 ONE_BACKEND = (NO_NODE, "--set", "--nodes", "--strategy", "--guided", "--vary", "--from")
 
 
@@ -64,7 +69,21 @@ def why_not_the_node(program, options):
     """Why the threaded node cannot run with these options, or None."""
     if (drive := drive_of(options)) not in (None, *NODE_DRIVES):
         return f"drive={drive} selects another I/O mode"
-    return None if is_plain(program, options) else refusal_of(program, NodeStrategy(program, options).options)
+    if is_plain(program, options) or program.has_state_machine:  # That has no other backend.
+        return None
+    return refusal_of(program, NodeStrategy(program, options).options)
+
+
+def only_of(options: Sequence[str]) -> str | None:
+    """The value of --only."""
+    words = [part for word in options for part in word.split("=", 1)]
+    return next((value for word, value in itertools.pairwise(words) if word == ONLY), None)
+
+
+def why_not_calls(_: Any, options: Sequence[str]) -> str | None:
+    """The same for the calls of a state machine alone."""
+    return next((f"{name} selects clusters" for word in options
+                 if (name := word.partition("=")[0]) in (ONLY, "--from", "--vary")), None)
 
 
 def why_not_the_server(program, options):
@@ -140,12 +159,13 @@ class Strategy(Engine):
         if self.guide:
             self.guide.learn(folder)
         found = report.get("discovery", {"runs": 0, "seeds": {}})
-        return Outcome(
+        calls = report.get("calls", {"runs": 0, "actions": 0})
+        outcome = Outcome(
             runs=report["runs"], actions=report["actions"],
-            end=first + report["runs"],
+            end=report["last_seed"] + 1 if calls["runs"] else first + report["runs"],
             committed=report["committed"],
             outside=bool(report["runs_outside_fault_model"]),
-            calls=report.get("calls", {}).get("runs", 0),
+            calls=calls["runs"], actions_of_calls=calls["actions"],
             milestones={name: count for name, count
                         in report["milestones"].items() if count},
             could={name: [row["actions"], row["enough"]] for name, row
@@ -154,6 +174,12 @@ class Strategy(Engine):
             backend=goals.EITHER if self.draws_its_backend() else "",
             falls=[self.fell(row, folder) for row in report["violations"]],
         ).add_record(report)
+        # Calls that violations have ended are a search only if the first was to end it.
+        ended = sum(one.in_calls for one in outcome.falls)
+        if ended and not outcome.runs:
+            outcome.idle = "--until-violation" not in self.options and (
+                outcome.idle or 2 * ended >= outcome.end - first)
+        return outcome
 
     def fell(self, row, folder):
         trace = folder / row["trace"].rsplit("/", 1)[-1]
@@ -162,7 +188,7 @@ class Strategy(Engine):
                     row["seed"], self.again(row["seed"], row.get("vary")),
                     where + row["evidence"], row["times"], row["replays"],
                     trace if trace.exists() else None, took=row.get("actions", 0),
-                    in_calls=int(row.get("strategy") == "calls"))
+                    in_calls=row.get("times_in_calls", int(row.get("strategy") == CALLS)))
 
 
 class GuidedStrategy(Strategy):
@@ -181,6 +207,16 @@ class NodeStrategy(Strategy):
         super().__init__(MIXED, program, options,
                          guides.Guide(store, options) if guided else None)
         self.name = NODE
+
+
+class CallsStrategy(Strategy):
+    """The calls of a user's state machine, without a cluster."""
+
+    samples_states = False
+
+    def __init__(self, program: Any, options: Sequence[str] = ()) -> None:
+        super().__init__(MIXED, program, [ONLY, CALLS, *options])
+        self.name = CALLS
 
 
 class ServerStrategy(Strategy):

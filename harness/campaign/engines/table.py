@@ -19,10 +19,13 @@ from harness.campaign.engines.engine import Engine
 from harness.campaign.engines.fuzzers import Fuzzer
 from harness.campaign.engines.models import EXPLORE, Explorer, stored_models
 from harness.campaign.engines.strategies import (
+    CALLS,
     GUIDED,
     MIXED,
     NODE,
+    ONLY,
     SERVER,
+    CallsStrategy,
     GuidedStrategy,
     NodeStrategy,
     ServerStrategy,
@@ -105,6 +108,10 @@ def node(_: str, context: Context) -> Engine:
     return engine
 
 
+def calls(_: str, context: Context) -> Engine:
+    return CallsStrategy(context.program, context.run_options)
+
+
 def server(_: str, context: Context) -> Engine:
     return ServerStrategy(context.program, context.run_options)
 
@@ -172,7 +179,8 @@ def command_rows() -> Table:
 
 def rows(program: Program) -> Table:
     """All engines, by name. Raises Refused."""
-    return {**simulator_rows(program), SERVER: Row(SERVER, server, Use.LONG),
+    of_machine = {CALLS: Row(CALLS, calls, Use.ALWAYS)} if program.takes("run", ONLY) else {}
+    return {**of_machine, **simulator_rows(program), SERVER: Row(SERVER, server, Use.LONG),
             **command_rows(), **property_rows(), **fuzz_rows()}
 
 

@@ -128,7 +128,8 @@ class OutputTest(unittest.TestCase):
         printed = self.search(0, program, "--engines=all", "--actions=200k").stdout
         self.assertRegex(printed, r"\n  rapidcheck .*\n  explore ")
         self.assertIn("Coverage goals not reached (node): sometimes: never", printed)
-        self.assertNotRegex(printed, "fuzz|server|--engines")
+        self.assertRegex(printed, r"(?s)\n  calls .* commands, .*reached: sometimes: term 1")
+        self.assertNotRegex(printed, "fuzz|server|--engines|elections|chunked snapshot")
         for name, text in self.report(program).items():
             if name in ("report.html", "report.md"):
                 opening, _, folded = text.partition("<details><summary>Engines and coverage")

@@ -189,12 +189,40 @@ class VerdictsTest(unittest.TestCase):
         self.build("slow")
         self.assertIn("no engine applied an action", self.campaign([3], *CUT_SHORT))
 
+    def test_a_crash_is_not_taken_for_an_idle_campaign(self):
+        for faults in "apply", "start":
+            self.build(faults)
+            printed = self.campaign([1], "--jobs=1", "--for=9m", "--until-violation", "--no-minimize")
+            self.assertNotRegex(printed, "no engine applied|release")
+
+    def test_calls_alone_are_an_engine_beside_the_clusters_or_by_themselves(self):
+        self.build("none")
+        limits = "--jobs=1", "--seed=1", "--runs=8", "--for=9m", "--json"
+        for words, has_clusters in ((), True), (("--engines=calls",), False):
+            engines = json.loads(self.campaign([0], *limits, *words).splitlines()[0])["engines"]
+            self.assertGreater(engines.pop("calls")["calls"], 0)
+            self.assertEqual([name for name, row in engines.items() if row["calls"]], [])
+            self.assertEqual(bool(engines), has_clusters)
+        self.assertIn("use --engines calls", self.campaign([2], "--only=calls"))
+        self.assertIn("not running the engine calls", self.campaign([0], *limits, "--only=clusters"))
+
+    def test_a_trace_that_lacks_its_requests_confirms_no_fix(self):
+        self.build("late")
+        self.campaign([1], *QUICK)
+        store = Store(self.store)
+        (name,) = store.falls()
+        older = re.sub(r"(?m)^  inputs: .*\n", "", store.exhibits(name)[0].read_text())
+        shutil.rmtree(self.store / "falls" / name)
+        store.add_exhibit(name, older.encode(), ".textproto")
+        self.build("none")
+        self.assertIn("lack their requests", self.campaign([1], *QUICK, "--runs=1"))
+
     def test_a_known_violation_of_the_calls_alone_gives_no_pass(self):
         self.build("slow,wrong")
         self.campaign([1], *FIRST)
         (self.work / "list").write_text(self.report()["falls"][0]["name"])
         self.assertRegex(self.campaign([3], *CUT_SHORT, "--acknowledged=list"),
-                         "no engine applied an action.*1 known violation")
+                         "known violations ended the search.*1 known violation")
 
     def test_a_setting_that_only_some_engines_can_use_is_an_omission(self):
         left_out = goals.LeftOut([{"backends": {}, "engines": {}, "cut_short": [], "offered": [], "ineffective": {
