@@ -14,16 +14,19 @@ class MemberEnvironment {
   // `run` outlives it.
   explicit MemberEnvironment(RunState& run) : run_(run) {}
 
-  // The member starts or restarts.
-  void Start();
+  // The member starts or restarts. Returns true if that upgrades it.
+  bool Start();
   const Environment& get() const { return environment_; }
   // For a copy of the member's disk. It leaves the member's clock alone.
   Environment Copy() const;
 
  private:
+  void Choose();
+
   RunState& run_;
   Environment environment_;
   uint64_t starts_ = 0;
+  uint64_t previous_starts_ = 0;  // So many run the previous release.
 };
 
 }  // namespace harness::node_sim

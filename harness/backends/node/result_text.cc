@@ -76,6 +76,13 @@ std::string ResultText(const Workload& workload, const Operation* operation,
   return text ? DescriptionFrom(*text, 0) : Excerpt(result);
 }
 
+std::string ResultText(const Workload& workload, const Operation* operation,
+                       std::string_view result, std::string_view expected) {
+  return result == expected
+             ? ResultText(workload, operation, result)
+             : Contrast(workload, operation, result, expected).actual;
+}
+
 ResultTexts Contrast(const Workload& workload, const Operation* operation,
                      std::string_view actual, std::string_view expected) {
   const auto one = Described(workload, operation, actual);

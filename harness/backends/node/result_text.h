@@ -18,6 +18,10 @@ std::string Excerpt(std::string_view bytes);
 std::string ResultText(const Workload& workload, const Operation* operation,
                        std::string_view result);
 
+// The same, but it shows where `result` differs from `expected`, if it does.
+std::string ResultText(const Workload& workload, const Operation* operation,
+                       std::string_view result, std::string_view expected);
+
 struct ResultTexts {
   std::string actual;
   std::string expected;

@@ -1,8 +1,24 @@
 #include "harness/backends/node/tested_machine.h"
 
+#include <fmt/format.h>
+
 #include <variant>
 
 namespace harness::node_sim {
+
+bool HasPreviousRelease(const Workload& workload) {
+  return workload.make_previous != nullptr || workload.open_previous != nullptr;
+}
+
+std::string_view NameOf(Release release) {
+  return release == Release::kCurrent ? "current release" : "previous release";
+}
+
+std::string WithRelease(const Workload& workload, std::string name,
+                        Release release) {
+  if (!HasPreviousRelease(workload)) return name;
+  return fmt::format("{} ({})", name, NameOf(release));
+}
 
 TestedMachine::~TestedMachine() {
   const WallClock::Call call = Enter();
@@ -10,24 +26,24 @@ TestedMachine::~TestedMachine() {
 }
 
 raft::Result<std::string> TestedMachine::Apply(const raft::Entry& entry) {
-  const WallClock::Call call = Enter();
+  const WallClock::Call call = Enter(WallClock::Era::kAny);
   return inner_->Apply(entry);
 }
 
 bool TestedMachine::Accepts(const raft::Entry& entry,
                             const raft::ConfChangeV2& change) {
-  const WallClock::Call call = Enter();
+  const WallClock::Call call = Enter(WallClock::Era::kAny);
   return inner_->Accepts(entry, change);
 }
 
 raft::Result<std::string> TestedMachine::Changed(
     const raft::Entry& entry, const raft::MembershipChange& change) {
-  const WallClock::Call call = Enter();
+  const WallClock::Call call = Enter(WallClock::Era::kAny);
   return inner_->Changed(entry, change);
 }
 
 std::string TestedMachine::Query(std::string_view query) {
-  const WallClock::Call call = Enter();
+  const WallClock::Call call = Enter(WallClock::Era::kAny);
   return inner_->Query(query);
 }
 
@@ -71,8 +87,8 @@ std::optional<raft::StateDigest> TestedMachine::CurrentStateDigest() {
 }
 
 CheckResult TestedMachine::Check(const Workload& workload) {
-  if (workload.check == nullptr) return true;
-  const WallClock::Call call = Enter();
+  if (workload.check == nullptr || release() == Release::kPrevious) return true;
+  const WallClock::Call call = Enter(WallClock::Era::kAny);
   return workload.check(*inner_);
 }
 

@@ -2,6 +2,7 @@
 // simulator pass through it, and see the instance's clock.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -15,11 +16,21 @@
 
 namespace harness::node_sim {
 
+enum class Release : uint8_t { kCurrent, kPrevious };
+
+bool HasPreviousRelease(const Workload& workload);
+// Returns "current release" or "previous release".
+std::string_view NameOf(Release release);
+// Returns `name`, and the release too if the workload has two.
+std::string WithRelease(const Workload& workload, std::string name,
+                        Release release);
+
 // What may differ between instances with the same calls. The default is that of
 // a reference.
 struct Environment {
   // A member's instances share one, which lasts across its restarts.
   std::shared_ptr<WallClock> clock = std::make_shared<WallClock>();
+  Release release = Release::kCurrent;
 };
 
 class TestedMachine final : public raft::StateMachine {
@@ -45,14 +56,18 @@ class TestedMachine final : public raft::StateMachine {
   std::optional<raft::Index> DurableIndex() override;
   raft::Result<void> FlushState() override;
   std::optional<raft::StateDigest> CurrentStateDigest() override;
-  // Calls the workload's `check`, if it has one.
+  // Calls the workload's `check`, if it has one. It may cast its argument, so
+  // it never gets the previous release.
   CheckResult Check(const Workload& workload);
 
+  Release release() const { return environment_.release; }
   // The workload's own object, which its functions may cast to its class.
   raft::StateMachine& inner() const { return *inner_; }
 
  private:
-  WallClock::Call Enter() const { return WallClock::Call(*environment_.clock); }
+  WallClock::Call Enter(WallClock::Era era = WallClock::Era::kFuture) const {
+    return WallClock::Call(*environment_.clock, era);
+  }
 
   std::unique_ptr<raft::StateMachine> inner_;
   const Environment environment_;

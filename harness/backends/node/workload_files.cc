@@ -86,7 +86,10 @@ raft::Result<MachinePtr> WorkloadFiles::OpenState(
   const NodeStorage storage = StorageOf(FileOwner::kState);
   auto opened = [&] {
     const WallClock::Call call(*environment.clock);
-    return TryToOpen(workload_.open, storage);
+    return TryToOpen(environment.release == Release::kCurrent
+                         ? workload_.open
+                         : workload_.open_previous,
+                     storage);
   }();
   if (!opened) return std::unexpected(opened.error());
   if (workload_.real_folders && !is_scratch_ && CanCutPowerInRealFolders()) {
@@ -168,9 +171,12 @@ std::string TakeFolderError() { return std::exchange(folder_error, {}); }
 
 MachinePtr NewMachine(const Workload& workload,
                       const Environment& environment) {
-  if (workload.make != nullptr) {
+  const auto& make = environment.release == Release::kCurrent
+                         ? workload.make
+                         : workload.make_previous;
+  if (make != nullptr) {
     const WallClock::Call call(*environment.clock);
-    std::unique_ptr<raft::StateMachine> machine = workload.make();
+    std::unique_ptr<raft::StateMachine> machine = make();
     RAFT_CHECK(machine != nullptr, "Workload::make returned null");
     return std::make_shared<TestedMachine>(std::move(machine), environment);
   }

@@ -38,6 +38,8 @@ bool CallRunner::Do(const Action& action) {
   } catch (const std::exception& exception) {
     run_.events.Panic(1, exception.what());
   }
+  if (run_.world->wants_notes && HasPreviousRelease(run_.workload))
+    text_ = fmt::format("[{}] {}", NameOf(current_->release()), text_);
   run_.member(1).CountCall(log_.size());
   return true;
 }
@@ -123,7 +125,7 @@ bool CallRunner::Propose(const Action& action) {
   Describe("apply", command);
   Append(command);
   const std::string result = current_->Apply(log_.back());
-  run_.operations.Respond(command, result);
+  if (action.nth != kResponseIsLost) run_.operations.Respond(command, result);
   AddResult(command, result);
   return true;
 }
@@ -152,7 +154,7 @@ bool CallRunner::Read(const Action& action) {
   Operation& query = Begin(action, /*is_query=*/true);
   Describe("query", query);
   const std::string result = current_->Query(query);
-  run_.operations.Respond(query, result);
+  if (action.nth != kResponseIsLost) run_.operations.Respond(query, result);
   AddResult(query, result);
   return true;
 }

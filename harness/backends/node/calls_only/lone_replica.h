@@ -33,6 +33,9 @@ class LoneReplica {
   // NodeDisk::CutPower, and starts as a node does.
   void Reopen(std::optional<uint64_t> power_cut);
 
+  Release release() const {
+    return machine_ ? machine_->release() : Release::kCurrent;
+  }
   size_t position() const { return machine_ ? machine_->position() : 0; }
   // `entry` is a command or the addition of an initial member.
   std::string Apply(const raft::Entry& entry);

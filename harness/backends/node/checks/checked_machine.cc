@@ -59,7 +59,7 @@ auto CheckedMachine::Guarded(std::string_view method, const Call& call,
   run_.events.Violate(kNoMachineFailure,
                       KeyOfException(in_key.empty() ? method : in_key, message),
                       "{} throws on {}, and an exception stops a node: {}",
-                      method, Name(), text);
+                      method, run_.oracle.NameOfThrower(instance_), text);
   return decltype(call())();
 }
 
@@ -288,7 +288,8 @@ raft::StateMachine::Picture CheckedMachine::Observed(
   const WrittenSnapshot written = {.snapshot = {},
                                    .position = instance_.position,
                                    .writer = instance_.history,
-                                   .calls = instance_.history->size()};
+                                   .calls = instance_.history->size(),
+                                   .release = instance_.release};
   const auto first = std::make_shared<std::optional<std::string>>();
   Bytes write = [this, picture = std::move(picture), written, first,
                  at_once = std::move(at_once)]() -> raft::Result<std::string> {
@@ -398,9 +399,11 @@ void CheckedMachine::ListCommands() {
 std::optional<raft::StateDigest> CheckedMachine::CurrentStateDigest() {
   if (run_.settings.digests == 0 || run_.events.violated()) return std::nullopt;
   const Preemption::Shield shield;
+  // The other release may have a digest.
+  const uint64_t stand_in = HasPreviousRelease(run_.workload) ? UINT32_MAX : 0;
   const raft::StateDigest own =
       instance_.machine->CurrentStateDigest().value_or(
-          raft::StateDigest{.value = position()});
+          raft::StateDigest{.scheme = stand_in, .value = position()});
   const uint64_t release = instance_.node % run_.settings.digests;
   return raft::StateDigest{.scheme = own.scheme + release,
                            .value = own.value + release};

@@ -80,6 +80,7 @@ class CheckedMachine final : public raft::StateMachine {
   const std::optional<raft::Index>& opened_at() const { return opened_at_; }
   // True after an injected failure that must stop the node.
   bool failed() const { return failed_; }
+  Release release() const { return instance_.release; }
   size_t position() const { return instance_.position; }
   // The position at the last TakePicture, FlushState or Restore.
   size_t snapshot_position() const { return snapshot_position_; }
@@ -97,7 +98,7 @@ class CheckedMachine final : public raft::StateMachine {
   std::optional<QueryResult> TakeResult(const Operation& query);
 
  private:
-  std::string Name() const { return run_.events.Name(instance_.node); }
+  std::string Name() const { return run_.oracle.Name(instance_); }
   // Returns false if the call is a violation.
   bool MayRun(std::string_view method, WorkerId worker);
   Committed WithWorkloadContext(const raft::Entry& entry,

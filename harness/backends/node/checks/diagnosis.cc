@@ -136,8 +136,8 @@ class Repeater {
     std::string late;  // Written after the writer's remaining calls.
   };
 
-  Repeater(const Workload& workload, const CommittedLog& log)
-      : workload_(workload), log_(log) {}
+  Repeater(const Workload& workload, const CommittedLog& log, Release release)
+      : workload_(workload), log_(log), release_(release) {}
 
   // Returns what `observe` returns after `calls`, or nothing if instances
   // disagree. They exist at the same time, so their addresses differ.
@@ -146,7 +146,7 @@ class Repeater {
     std::vector<MachinePtr> machines;
     std::optional<std::string> agreed;
     while (machines.size() < kInstances) {
-      TestedMachine& machine = *machines.emplace_back(NewMachine(workload_));
+      TestedMachine& machine = *machines.emplace_back(New());
       std::string seen = ResultOf([&] {
         RepeatCalls(log_, machine, calls);
         return observe(machine);
@@ -179,7 +179,7 @@ class Repeater {
   // As Agreed, on one instance whose arguments end with their calls.
   std::string WithShortLivedArguments(CallSpan calls,
                                       const Observer& observe) const {
-    const MachinePtr machine = NewMachine(workload_);
+    const MachinePtr machine = New();
     ShortLivedArguments caller(*machine);
     return ResultOf([&] {
       RepeatCalls(log_, caller, calls);
@@ -188,7 +188,7 @@ class Repeater {
   }
 
   Pictures PicturesOf(const WrittenSnapshot& written) const {
-    const MachinePtr machine = NewMachine(workload_);
+    const MachinePtr machine = New();
     Pictures pictures;
     pictures.late = ResultOf([&] {
       RepeatCalls(log_, *machine, CallsBefore(written));
@@ -202,13 +202,11 @@ class Repeater {
     return pictures;
   }
 
-  bool RestoresInPieces() const {
-    return NewMachine(workload_)->RestoresInPieces();
-  }
+  bool RestoresInPieces() const { return New()->RestoresInPieces(); }
 
   // True if a new instance returns the reference's results up to `position`.
   bool ResultsRecur(size_t position) const {
-    const MachinePtr machine = NewMachine(workload_);
+    const MachinePtr machine = New();
     return std::ranges::all_of(
         log_ | std::views::take(position), [&](const Committed& committed) {
           return committed.is_repeat ||
@@ -221,8 +219,13 @@ class Repeater {
   }
 
  private:
+  MachinePtr New() const {
+    return NewMachine(workload_, {.release = release_});
+  }
+
   const Workload& workload_;
   const CommittedLog& log_;
+  const Release release_;
 };
 
 class Experiments {
@@ -373,21 +376,30 @@ class Experiments {
 Finding Diagnose(const Workload& workload, const CommittedLog& log,
                  const Mismatch& mismatch) {
   if (auto cause = DiagnoseEnvironment(workload, log, mismatch.history,
-                                       mismatch.observe))
+                                       mismatch.release, mismatch.observe))
     return *cause;
   if (const auto& other = mismatch.expected_after) {
-    if (auto cause =
-            DiagnoseEnvironment(workload, log, *other, mismatch.observe))
+    if (auto cause = DiagnoseEnvironment(
+            workload, log, *other, mismatch.expected_release, mismatch.observe))
       return *cause;
   }
-  const Repeater repeater(workload, log);
-  return Experiments(repeater, mismatch).Run();
+  const Repeater current(workload, log, Release::kCurrent);
+  Finding finding = Experiments(current, mismatch).Run();
+  if (finding.key != kUnrepeatable.key || !HasPreviousRelease(workload))
+    return finding;
+  // Only the previous release may have the bug.
+  const Repeater previous(workload, log, Release::kPrevious);
+  Finding other = Experiments(previous, mismatch).Run();
+  if (other.key != kAliasedSnapshot.key && other.key != kKeepsView.key)
+    return finding;
+  other.text += ". That bug is in the previous release";
+  return other;
 }
 
 std::string ObserveAfter(const Workload& workload, const CommittedLog& log,
-                         const MachineHistory& history,
-                         const Observer& observe) {
-  const MachinePtr machine = NewMachine(workload);
+                         const MachineHistory& history, const Observer& observe,
+                         Release release) {
+  const MachinePtr machine = NewMachine(workload, {.release = release});
   RepeatCalls(log, *machine, history);
   return observe(*machine);
 }

@@ -27,6 +27,9 @@ struct Mismatch {
   std::optional<MachineHistory> expected_after = std::nullopt;
   // No instance returned `expected`: it is what the workload's check demands.
   bool expected_is_claim = false;
+  // Of the instances with `history` and `expected_after`.
+  Release release = Release::kCurrent;
+  Release expected_release = Release::kCurrent;
 };
 
 struct Finding {
@@ -62,7 +65,7 @@ Finding Diagnose(const Workload& workload, const CommittedLog& log,
 
 // Returns what `observe` returns on a new instance after `history`.
 std::string ObserveAfter(const Workload& workload, const CommittedLog& log,
-                         const MachineHistory& history,
-                         const Observer& observe);
+                         const MachineHistory& history, const Observer& observe,
+                         Release release);
 
 }  // namespace harness::node_sim

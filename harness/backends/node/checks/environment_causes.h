@@ -9,11 +9,12 @@
 
 namespace harness::node_sim {
 
-// Repeats `history` and the histories of the writers of its snapshots in other
-// environments. Returns the cause if that alone changes what `observe` returns.
+// Repeats the `history` of an instance of `release`, and those of the writers
+// of its snapshots, in other environments. Returns the cause if that alone
+// changes what `observe` returns.
 std::optional<Finding> DiagnoseEnvironment(const Workload& workload,
                                            const CommittedLog& log,
-                                           CallSpan history,
+                                           CallSpan history, Release release,
                                            const Observer& observe);
 
 }  // namespace harness::node_sim

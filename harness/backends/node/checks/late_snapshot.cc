@@ -62,7 +62,7 @@ std::vector<LateProbe> LateProbes(RunState& run, size_t from, size_t to) {
 // A new instance that has restored a snapshot.
 struct RestoredCopy {
   RestoredCopy(const Workload& workload, const WrittenSnapshot& written)
-      : machine(NewMachine(workload)),
+      : machine(NewMachine(workload, {.release = written.release})),
         history{{.position = written.position, .restored = &written}} {
     // A failure shows in the results.
     ResultOf([&] { return machine->Restore(written.snapshot) ? "" : "error"; });
@@ -88,9 +88,10 @@ void CheckLateSnapshot(RunState& run, const std::string& writer,
     const std::string expected =
         ResultOf([&] { return probe.observe(*of_early.machine); });
     if (actual != expected) {
-      const Finding finding = Diagnose(
-          run.workload, run.oracle.log(),
-          {of_late.history, probe.observe, expected, actual, of_early.history});
+      const Finding finding =
+          Diagnose(run.workload, run.oracle.log(),
+                   {of_late.history, probe.observe, expected, actual,
+                    of_early.history, false, late.release, late.release});
       const ResultTexts texts =
           Contrast(run.workload, probe.operation, actual, expected);
       run.events.Violate(kReplicasMatchReference, finding.key,

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/backends/node/operations.h"
+#include "harness/backends/node/tested_machine.h"
 #include "raft/base/error.h"
 #include "raft/cluster/state_machine.h"
 #include "raft/types.h"
@@ -42,6 +43,7 @@ struct Committed {
   // The first replica that applied it had made `calls` of this history.
   const MachineHistory* first_replica = nullptr;
   size_t calls = 0;
+  Release first_release = Release::kCurrent;
   bool was_applied = false;  // By a replica, without a disk fault.
   // As the nodes see it. `entry` and `change` have the workload's context.
   raft::ConfChangeV2 proposed = {};
@@ -57,6 +59,7 @@ struct WrittenSnapshot {
   // The first `calls` of this history preceded TakePicture.
   const MachineHistory* writer = nullptr;
   size_t calls = 0;
+  Release release = Release::kCurrent;  // Of the writer.
 };
 
 // Calls Apply or Changed.

@@ -58,7 +58,10 @@ MachineHistory CallsOfFirstReplica(const Committed& committed) {
 }  // namespace
 
 Instance Oracle::InstanceOf(raft::NodeId node, MachinePtr machine) {
+  if (HasPreviousRelease(workload_))
+    events_.NoteCall("Node {} runs the {}.", node, NameOf(machine->release()));
   return {.node = node,
+          .release = machine->release(),
           .caller = std::make_shared<ShortLivedArguments>(*machine),
           .machine = std::move(machine),
           .history = &histories_.emplace_back()};
@@ -102,6 +105,20 @@ std::string Oracle::Describe(const Committed& committed) const {
                          : operations_.Describe(*committed.operation));
 }
 
+std::string Oracle::Name(const Instance& instance) const {
+  return WithRelease(workload_, events_.Name(instance.node), instance.release);
+}
+
+std::string Oracle::ReferenceName() const {
+  return WithRelease(workload_, "the reference", Release::kCurrent);
+}
+
+std::string Oracle::NameOfThrower(const Instance& instance) const {
+  return runs_reference_ && instance.release == Release::kPrevious
+             ? ReferenceName()
+             : Name(instance);
+}
+
 void Oracle::NoteCall(const Instance& instance, const MachineCall& call) {
   last_call_ = {.history = instance.history,
                 .calls = instance.history->size(),
@@ -130,6 +147,7 @@ bool Oracle::Append(const Instance& instance, Committed committed) {
   committed.commands = log_.empty() ? 0 : log_.back().commands;
   committed.first_replica = instance.history;
   committed.calls = instance.history->size();
+  committed.first_release = instance.release;
   if (committed.operation != nullptr) {
     ++committed.commands;
     const auto [first, is_new] =
@@ -148,7 +166,9 @@ bool Oracle::Append(const Instance& instance, Committed committed) {
   if (reference_ == nullptr) reference_ = NewMachine(workload_);
   Committed& known = log_.emplace_back(std::move(committed));
   if (!known.is_repeat) {
+    runs_reference_ = true;
     known.result = TextOf(ApplyTo(*reference_, known));
+    runs_reference_ = false;
     if (known.operation != nullptr)
       results_.Add(*known.operation, known.result);
   }
@@ -172,7 +192,8 @@ void Oracle::CheckOutcome(const Instance& instance, const Committed& known,
                                                                    : "refuses");
   };
   const MachineHistory earlier = CallsOfFirstReplica(known);
-  const std::string expected = ObserveAfter(workload_, log_, earlier, observe);
+  const std::string expected =
+      ObserveAfter(workload_, log_, earlier, observe, known.first_release);
   const std::string actual = observe(*instance.machine);
   std::string finding =
       "Observation: Accepts returns the same for the two state machines";
@@ -181,33 +202,28 @@ void Oracle::CheckOutcome(const Instance& instance, const Committed& known,
         "Its state machine {} the change, and the other {} it. {}", actual,
         expected,
         Diagnose(workload_, log_,
-                 {*instance.history, observe, expected, actual, earlier})
+                 {*instance.history, observe, expected, actual, earlier, false,
+                  instance.release, known.first_release})
             .text);
-  } else if (const auto cause =
-                 DiagnoseEnvironment(workload_, log_, earlier, observe)) {
+  } else if (const auto cause = DiagnoseEnvironment(
+                 workload_, log_, earlier, known.first_release, observe)) {
     finding = cause->text;
   }
-  events_.Violate("membership_agrees", "node.other_outcome",
-                  "{} has another outcome on node {} than on an earlier node. "
-                  "{}",
-                  Describe(known), instance.node, finding);
-}
-
-std::string Oracle::Shown(const Operation* operation, std::string_view result,
-                          std::string_view expected) const {
-  return result == expected
-             ? ResultText(workload_, operation, result)
-             : Contrast(workload_, operation, result, expected).actual;
+  events_.Violate(
+      "membership_agrees", "node.other_outcome",
+      "{} has another outcome on {} than on {}. {}", Describe(known),
+      Name(instance),
+      WithRelease(workload_, "an earlier node", known.first_release), finding);
 }
 
 void Oracle::NoteApplied(const Instance& instance, const Committed& committed,
                          std::string_view result) {
   if (!events_.takes_notes()) return;
   if (!committed.change) {
-    events_.NoteCall("Node {} applies {}{} and gets {}.", instance.node,
-                     Describe(committed),
-                     committed.is_repeat ? ", a repeat," : "",
-                     Shown(committed.operation, result, committed.result));
+    events_.NoteCall(
+        "Node {} applies {}{} and gets {}.", instance.node, Describe(committed),
+        committed.is_repeat ? ", a repeat," : "",
+        ResultText(workload_, committed.operation, result, committed.result));
   } else if (committed.entry.term > kInitialMembersTerm) {
     events_.NoteCall(
         "Node {} applies {}{}.", instance.node, Describe(committed),
@@ -226,8 +242,7 @@ std::string Oracle::Apply(Instance& instance, Committed committed) {
   if (!result) {
     events_.Violate(kNoMachineFailure, "apply_error",
                     "{} fails on {}, and an error stops a node: {}",
-                    Describe(known), events_.Name(instance.node),
-                    result.error().Text());
+                    Describe(known), Name(instance), result.error().Text());
     return {};
   }
   const bool is_first = !std::exchange(known.was_applied, true);
@@ -238,15 +253,20 @@ std::string Oracle::Apply(Instance& instance, Committed committed) {
       return TextOf(ApplyTo(machine, known));
     };
     Mismatch mismatch = {*instance.history, observe, known.result, *result};
+    mismatch.release = instance.release;
+    mismatch.expected_release = known.first_release;
     if (known.is_repeat) mismatch.expected_after = CallsOfFirstReplica(known);
     const Finding finding = Explain(mismatch);
     const ResultTexts texts =
         Contrast(workload_, known.operation, *result, known.result);
-    events_.Violate(kReplicasMatchReference, finding.key,
-                    "{} returns {} on {}, but {} on {}. {}", Describe(known),
-                    texts.actual, events_.Name(instance.node), texts.expected,
-                    known.is_repeat ? "the first replica" : "the reference",
-                    finding.text);
+    events_.Violate(
+        kReplicasMatchReference, finding.key,
+        "{} returns {} on {}, but {} on {}. {}", Describe(known), texts.actual,
+        Name(instance), texts.expected,
+        known.is_repeat
+            ? WithRelease(workload_, "the first replica", known.first_release)
+            : ReferenceName(),
+        finding.text);
   }
   instance.history->push_back({.position = ++instance.position});
   if (workload_.check != nullptr) RunCheck(instance, Describe(known));
@@ -278,28 +298,31 @@ std::string Oracle::Query(Instance& instance, const Operation& query) {
   const MachineCall call = {.position = instance.position, .query = &query};
   NoteCall(instance, call);
   std::string result = instance.caller->Query(query.bytes);
+  runs_reference_ = true;
   const std::string expected = ExpectedResult(instance, query);
+  runs_reference_ = false;
   results_.Add(query, expected);
   if (events_.takes_notes()) {
     events_.NoteCall("Node {} runs the query {} and gets {}.", instance.node,
                      operations_.Describe(query),
-                     Shown(&query, result, expected));
+                     ResultText(workload_, &query, result, expected));
   }
   if (result != expected) {
     const auto observe = [&](raft::StateMachine& machine) {
       return machine.Query(query.bytes);
     };
     Mismatch mismatch = {*instance.history, observe, expected, result};
+    mismatch.release = instance.release;
     if (instance.shadow_queries > 1) {
       mismatch.expected_after = instance.shadow_history;
     }
     const Finding finding = Explain(mismatch);
     const ResultTexts texts = Contrast(workload_, &query, result, expected);
     events_.Violate(kReplicasMatchReference, finding.key,
-                    "the query {} returns {} on {}, but {} on the "
-                    "reference after the same commands. {}",
-                    operations_.Describe(query), texts.actual,
-                    events_.Name(instance.node), texts.expected, finding.text);
+                    "the query {} returns {} on {}, but {} on {} after the "
+                    "same commands. {}",
+                    operations_.Describe(query), texts.actual, Name(instance),
+                    texts.expected, ReferenceName(), finding.text);
     results_.Name(query);
   }
   instance.history->push_back(call);
@@ -370,11 +393,12 @@ void Oracle::Restore(Instance& instance, const raft::Snapshot& snapshot,
         return {};
       });
   if (!restored) {
-    events_.Violate(kNoMachineFailure, "restore_error",
-                    "{} on {} rejects the snapshot that the state "
-                    "machine wrote at index {}: {}",
-                    method, events_.Name(instance.node), snapshot.index,
-                    restored.error().Text());
+    events_.Violate(
+        kNoMachineFailure, "restore_error",
+        "{} on {} rejects the snapshot that {} wrote at index {}: {}", method,
+        Name(instance),
+        WithRelease(workload_, "the state machine", written->release),
+        snapshot.index, restored.error().Text());
     return;
   }
   instance.position = written->position;
@@ -394,10 +418,10 @@ void Oracle::RunCheck(Instance& instance, std::string_view after) {
     if (!result.reason().empty())
       reason = ": " + Printable(result.reason(), kReasonBytesMax);
   } catch (const std::exception& exception) {
-    events_.Violate(
-        kNoMachineFailure, KeyOfException("check", exception.what()),
-        "the check throws on {} after {}: {}", events_.Name(instance.node),
-        after, Excerpt(exception.what()));
+    events_.Violate(kNoMachineFailure,
+                    KeyOfException("check", exception.what()),
+                    "the check throws on {} after {}: {}", Name(instance),
+                    after, Excerpt(exception.what()));
     return;
   }
   const auto observe = [this](TestedMachine& machine) {
@@ -410,8 +434,8 @@ void Oracle::RunCheck(Instance& instance, std::string_view after) {
                                     .actual = "fails",
                                     .expected_is_claim = true});
   events_.Violate(kWorkloadCheck, finding.key,
-                  "the check fails on {} after {}{}. {}",
-                  events_.Name(instance.node), after, reason, finding.text);
+                  "the check fails on {} after {}{}. {}", Name(instance), after,
+                  reason, finding.text);
 }
 
 }  // namespace harness::node_sim

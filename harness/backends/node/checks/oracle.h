@@ -30,6 +30,7 @@ namespace harness::node_sim {
 // One instance of the workload's state machine on a node.
 struct Instance {
   raft::NodeId node = raft::kNone;
+  Release release = Release::kCurrent;
   // Makes the calls of `machine`, whose destructor may still read its memory.
   std::shared_ptr<ShortLivedArguments> caller = nullptr;
   MachinePtr machine;
@@ -93,17 +94,20 @@ class Oracle {
   // The membership at a position; null before the first change.
   const raft::ConfState* MembersAt(size_t position) const;
   std::string Describe(const Committed& committed) const;
+  // How evidence names the instance.
+  std::string Name(const Instance& instance) const;
+  // The same for the one that has thrown in a call of `instance`.
+  std::string NameOfThrower(const Instance& instance) const;
 
  private:
   void NoteCall(const Instance& instance, const MachineCall& call);
   Finding Explain(const Mismatch& mismatch);
+  std::string ReferenceName() const;
   bool Append(const Instance& instance, Committed committed);
   void CheckOutcome(const Instance& instance, const Committed& known,
                     const raft::MembershipChange& change);
   void NoteApplied(const Instance& instance, const Committed& committed,
                    std::string_view result);
-  std::string Shown(const Operation* operation, std::string_view result,
-                    std::string_view expected) const;
   const WrittenSnapshot* Find(const Instance& instance,
                               const raft::Snapshot& snapshot);
   std::string ExpectedResult(Instance& instance, const Operation& query);
@@ -113,6 +117,7 @@ class Oracle {
   const Operations& operations_;
   Events& events_;
   MachinePtr reference_;
+  bool runs_reference_ = false;  // Or a shadow. An exception leaves it set.
   CommittedLog log_;
   std::map<uint32_t, raft::Index> applied_;  // By operation, its first entry.
   std::set<raft::NodeId> started_;

@@ -45,6 +45,11 @@ constexpr KnownFinding kReopenedDiffers = {
         "Observation: the reopened state is none that it has had before. "
         "Look for a field that is not stored, a write that is not atomic, or a "
         "missing fsync"};
+constexpr KnownFinding kUpgradeDiffers = {
+    .key = "files_of_previous_release",
+    .text =
+        "Cause: the current release opens the files of the previous one to "
+        "another state. Read or convert the old format"};
 
 // The crashes inside each Restore and inside each of a node's first commands.
 constexpr size_t kThoroughCrashes = 3;
@@ -59,7 +64,8 @@ constexpr size_t kNeighbours = 32;
 
 raft::Result<Instance> StoredState::Open() {
   if (highest_ > 0) CheckImage(disk_.Backup(), {.text = "its last crash"});
-  environment_.Start();
+  if (environment_.Start() && highest_ > 0)
+    CheckImage(disk_.Backup(), {.text = "its upgrade", .is_upgrade = true});
   disk_.ExposeState(/*records=*/false);
   raft::Result<MachinePtr> machine = files_.OpenState(environment_.get());
   disk_.ShieldState();
@@ -96,6 +102,11 @@ void StoredState::CheckRefusalIsDurable(raft::Index index) {
                       "node {} applies the refused change at index {} before "
                       "the refusal is durable, so a restart could make it",
                       node_, index);
+}
+
+std::string StoredState::Name() const {
+  return WithRelease(run_.workload, run_.events.Name(node_),
+                     environment_.get().release);
 }
 
 Random StoredState::RandomForCall() const {
@@ -232,7 +243,7 @@ void StoredState::CheckOpened(const raft::Result<MachinePtr>& machine,
   if (!machine) {
     run_.events.Violate(kNoMachineFailure, "open_error",
                         "after {}, {} cannot open its state: {}", crash.text,
-                        run_.events.Name(node_), machine.error().Text());
+                        Name(), machine.error().Text());
     return;
   }
   const raft::Index index = (*machine)->DurableIndex().value_or(0);
@@ -270,8 +281,8 @@ void StoredState::CheckData(TestedMachine& machine, raft::Index index,
     return fmt::format(
         "{}", fmt::join(std::views::values(Observe(other_machine)), "\n"));
   };
-  if (const auto cause =
-          DiagnoseEnvironment(run_.workload, log, HistoryAt(index), observe))
+  if (const auto cause = DiagnoseEnvironment(
+          run_.workload, log, HistoryAt(index), machine.release(), observe))
     return Report(crash, index, evidence, *cause);
   const size_t position = run_.oracle.PositionAt(index);
   const bool is_restore = restores_.contains(index) && !crash.is_clean;
@@ -292,12 +303,13 @@ void StoredState::CheckData(TestedMachine& machine, raft::Index index,
 }
 
 void StoredState::Report(const Crash& crash, raft::Index index,
-                         std::string_view evidence, const Finding& finding) {
+                         std::string_view evidence, const Finding& of_crash) {
+  const Finding finding =
+      crash.is_upgrade ? Finding(kUpgradeDiffers) : of_crash;
   run_.events.Violate(kReplicasMatchReference, finding.key,
                       "after {}, the state of {} is at index {}, but {}. "
                       "{}",
-                      crash.text, run_.events.Name(node_), index, evidence,
-                      finding.text);
+                      crash.text, Name(), index, evidence, finding.text);
 }
 
 // The Restore is repeated, so that its own bugs are not blamed on a crash.
@@ -325,7 +337,8 @@ StoredState::Results StoredState::Observe(TestedMachine& machine) const {
     seen.emplace_back(&query,
                       ResultOf([&] { return machine.Query(query.bytes); }));
   }
-  if (workload.check != nullptr) {
+  if (workload.check != nullptr &&
+      environment_.get().release == Release::kCurrent) {
     seen.emplace_back(nullptr, ResultOf([&] {
                         return machine.Check(workload) ? "check holds"
                                                        : "check fails";

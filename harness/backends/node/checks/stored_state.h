@@ -60,7 +60,8 @@ class StoredState {
   };
   struct Crash {
     std::string text;
-    bool is_clean = false;  // It interrupted no call and lost no write.
+    bool is_clean = false;    // It interrupted no call and lost no write.
+    bool is_upgrade = false;  // The previous release has just read the same.
   };
 
   // By which states are compared. The check has no operation.
@@ -72,6 +73,7 @@ class StoredState {
   // Exposes `perform` to faults, and then checks `crashes` crashes inside it.
   raft::Result<std::string> Perform(const Instance::Call& perform,
                                     const std::string& name, size_t crashes);
+  std::string Name() const;
   Random RandomForCall() const;
   void CheckPowerCut(SimFileSystem image, uint64_t choice,
                      const std::string& when);
@@ -80,7 +82,7 @@ class StoredState {
   void CheckOpened(const raft::Result<MachinePtr>& machine, const Crash& crash);
   void CheckData(TestedMachine& machine, raft::Index index, const Crash& crash);
   void Report(const Crash& crash, raft::Index index, std::string_view evidence,
-              const Finding& finding);
+              const Finding& of_crash);
   // The calls that lead to the state at `index` without a crash.
   MachineHistory HistoryAt(raft::Index index) const;
   // Changes `machine`.

@@ -78,7 +78,8 @@ class Replaced {
 
 }  // namespace
 
-WallClock::Call::Call(WallClock& clock) : clock_(clock), outer_(current_call) {
+WallClock::Call::Call(WallClock& clock, Era era)
+    : clock_(clock), era_(era), outer_(current_call) {
   current_call = this;
 }
 

@@ -15,10 +15,15 @@ namespace harness::node_sim {
 // because a timed wait must end. It never goes back.
 class WallClock {
  public:
+  // A store hands times to its own threads, which see the real time. RocksDB
+  // fails to open if those times are in the past. A clock that is there
+  // therefore first jumps into the future, except for commands and queries.
+  enum class Era : uint8_t { kAny, kFuture };
+
   // While it exists, the C library shows `clock` to this thread.
   class Call {
    public:
-    explicit Call(WallClock& clock);
+    explicit Call(WallClock& clock, Era era = Era::kFuture);
     ~Call();
     Call(const Call&) = delete;
     Call& operator=(const Call&) = delete;
@@ -30,14 +35,17 @@ class WallClock {
 
    private:
     WallClock& clock_;
+    const Era era_;
     Call* const outer_;
     std::optional<int64_t> offset_;  // From the real time.
     int64_t exact_until_ = 0;        // A real time.
   };
 
-  // A slow clock. All of them start at one time, and jump by 1 ms.
-  WallClock() = default;
-  // It starts between 2002 and 2034, and jumps by 1 second to 2 years.
+  // A slow clock. All of them start at one time in the future, and jump by 1
+  // ms.
+  WallClock();
+  // It starts between 2002 and 4 years after a slow one, and jumps by 1 second
+  // to 2 years.
   explicit WallClock(uint64_t seed);
 
   // How many calls on this thread have read a clock.
@@ -46,12 +54,12 @@ class WallClock {
  private:
   static constexpr int64_t kSecond = 1'000'000'000;
 
-  int64_t Jump();
+  int64_t Jump(Era era);
 
   std::optional<Random> random_;  // Absent in a slow clock.
   uint64_t jump_bits_min_ = 0;
-  int64_t planned_ = 1'600'000'000 * kSecond;  // After the last jump.
-  int64_t shown_ = 0;                          // The latest time.
+  int64_t planned_ = 0;  // After the last jump.
+  int64_t shown_ = 0;    // The latest time.
 };
 
 }  // namespace harness::node_sim

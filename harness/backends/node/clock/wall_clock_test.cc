@@ -26,10 +26,18 @@ using namespace std::chrono_literals;
 std::vector<system_clock::time_point> Readings(WallClock clock, size_t calls) {
   std::vector<system_clock::time_point> times;
   while (times.size() < calls) {
-    const WallClock::Call call(clock);
+    const WallClock::Call call(clock, WallClock::Era::kAny);
     times.push_back(system_clock::now());
   }
   return times;
+}
+
+WallClock InThePast() {
+  uint64_t seed = 1;
+  while (system_clock::to_time_t(Readings(WallClock(seed), 1)[0]) >
+         1'500'000'000)
+    ++seed;
+  return WallClock(seed);
 }
 
 TEST(WallClock, TheSeedDeterminesEachJump) {
@@ -39,7 +47,8 @@ TEST(WallClock, TheSeedDeterminesEachJump) {
     EXPECT_EQ(times, Readings(WallClock(seed), 5000));
     for (size_t i = 1; i < times.size(); ++i)
       ASSERT_GE(times[i] - times[i - 1], 1s);
-    EXPECT_LT(system_clock::to_time_t(times.back()), INT32_MAX);
+    EXPECT_LT(times.back(),
+              Readings(WallClock(), 1)[0] + std::chrono::years(8));
     starts.insert(times.front());
   }
   EXPECT_EQ(starts.size(), 20U);
@@ -67,7 +76,7 @@ TEST(WallClock, EachFunctionShowsIt) {
       }};
   const time_t expected = system_clock::to_time_t(Readings(WallClock(), 1)[0]);
   for (const auto& read : readers) {
-    EXPECT_GT(read(), expected + 100'000'000);
+    EXPECT_LT(read(), expected);
     WallClock clock;
     const WallClock::Call call(clock);
     EXPECT_EQ(read(), expected);
@@ -78,8 +87,20 @@ TEST(WallClock, OtherThreadsSeeTheRealTime) {
   const auto before = system_clock::now();
   WallClock clock;
   const WallClock::Call call(clock);
-  EXPECT_LT(system_clock::now(), before);
-  EXPECT_GE(std::async(std::launch::async, system_clock::now).get(), before);
+  const auto shown = system_clock::now();
+  const auto of_other = std::async(std::launch::async, system_clock::now).get();
+  EXPECT_GE(of_other, before);
+  EXPECT_LT(of_other, shown - std::chrono::days(300));
+}
+
+TEST(WallClock, LeavesThePastForGoodWhenACallNeedsTheFuture) {
+  WallClock clock = InThePast();
+  const auto real = system_clock::now();
+  {
+    const WallClock::Call call(clock, WallClock::Era::kFuture);
+    EXPECT_GT(system_clock::now(), real);
+  }
+  EXPECT_GT(Readings(clock, 1)[0], real);
 }
 
 timespec AsTimespec(system_clock::time_point time) {
@@ -142,14 +163,10 @@ std::vector<Wait> Waits() {
 // A wait would end at once on a clock in the past, and never on one in the
 // future.
 TEST(WallClock, ATimedWaitKeepsItsLength) {
-  uint64_t seed = 1;
-  while (system_clock::to_time_t(Readings(WallClock(seed), 1)[0]) <
-         2'030'000'000)
-    ++seed;
-  for (WallClock clock : {WallClock(), WallClock(seed)}) {
+  for (WallClock clock : {WallClock(), InThePast()}) {
     for (const Wait& wait : Waits()) {
       const auto began = std::chrono::steady_clock::now();
-      const WallClock::Call call(clock);
+      const WallClock::Call call(clock, WallClock::Era::kAny);
       wait(system_clock::now() + 10ms);
       EXPECT_GE(std::chrono::steady_clock::now() - began, 9ms);
     }
