@@ -8,7 +8,6 @@
 
 #include "harness/action/crash/child_report.h"
 #include "harness/action/host_parts.h"
-#include "harness/backends/node/result_text.h"
 #include "harness/world/printable.h"
 #include "invariants/keys/message_key.h"
 #include "raft/base/check.h"
@@ -152,7 +151,9 @@ void Operations::Respond(Operation& operation, std::string_view response) {
   if (operation.returned_at != 0) return;
   operation.returned_at = ++now_;
   operation.response = response;
-  last_answered_[operation.client()] = &operation;
+  // Without a `query`, the workload does not know of reads.
+  if (!operation.is_query || workload_.query != nullptr)
+    last_answered_[operation.client()] = &operation;
 }
 
 std::string Operations::Wrap(const Operation& operation) {
@@ -218,6 +219,23 @@ std::string KeyOfException(std::string_view method, std::string_view message) {
       fmt::format("exception in {}: {}", method,
                   invariants::WithoutNumbers(masked).substr(0, kBytesMax));
   return key.substr(0, key.find_last_not_of(": ") + 1);
+}
+
+std::string Excerpt(std::string_view bytes, size_t start) {
+  std::string text = start == 0 ? "\"" : "...\"";
+  for (const char byte : bytes.substr(start, kExcerptBytes)) {
+    if (byte >= ' ' && byte <= '~' && byte != '"' && byte != '\\') {
+      text += byte;
+    } else {
+      text += fmt::format("\\x{:02x}", static_cast<uint8_t>(byte));
+    }
+  }
+  const bool continues = start + kExcerptBytes < bytes.size();
+  text += continues ? "\"..." : "\"";
+  if (start != 0)
+    return fmt::format("{} (from offset {} of {} bytes)", text, start,
+                       bytes.size());
+  return continues ? fmt::format("{} ({} bytes)", text, bytes.size()) : text;
 }
 
 }  // namespace harness::node_sim

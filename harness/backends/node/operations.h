@@ -1,6 +1,7 @@
 // Operations: the commands and queries that the clients of one run have sent.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -95,12 +96,17 @@ class Operations {
   std::deque<Operation> operations_;
   std::map<uint64_t, Operation> probes_;
   std::map<uint64_t, First> firsts_;
-  std::map<uint64_t, uint64_t> sequences_;  // By client.
+  std::map<uint64_t, uint64_t> sequences_;              // By client.
   std::map<uint64_t, const Operation*> last_answered_;  // The same.
   uint64_t drawn_requests_ = 0;
   uint64_t drawn_contexts_ = 0;
   uint64_t now_ = 0;
 };
+
+inline constexpr size_t kExcerptBytes = 80;
+
+// Returns at most kExcerptBytes from the offset `start`, in quotes and escaped.
+std::string Excerpt(std::string_view bytes, size_t start = 0);
 
 // The Violation::key of an exception. Numbers, addresses, paths, quotations and
 // bytes beyond ASCII vary between runs, so they are masked.

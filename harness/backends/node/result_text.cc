@@ -1,20 +1,15 @@
 #include "harness/backends/node/result_text.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cstddef>
-#include <cstdint>
 #include <exception>
 #include <optional>
 
-#include "harness/backends/node/operations.h"
 #include "harness/world/printable.h"
 
 namespace harness::node_sim {
 namespace {
 
-constexpr size_t kExcerptBytes = 80;
 constexpr size_t kDescriptionBytes = 300;
 
 size_t FirstDifference(std::string_view a, std::string_view b) {
@@ -24,23 +19,6 @@ size_t FirstDifference(std::string_view a, std::string_view b) {
 // Where a part of `width` bytes begins that shows the byte at `offset`.
 size_t StartOfPart(size_t offset, size_t width) {
   return offset < width * 3 / 4 ? 0 : offset - (width / 2);
-}
-
-std::string ExcerptFrom(std::string_view bytes, size_t start) {
-  std::string text = start == 0 ? "\"" : "...\"";
-  for (const char byte : bytes.substr(start, kExcerptBytes)) {
-    if (byte >= ' ' && byte <= '~' && byte != '"' && byte != '\\') {
-      text += byte;
-    } else {
-      text += fmt::format("\\x{:02x}", static_cast<uint8_t>(byte));
-    }
-  }
-  const bool continues = start + kExcerptBytes < bytes.size();
-  text += continues ? "\"..." : "\"";
-  if (start != 0)
-    return fmt::format("{} (from offset {} of {} bytes)", text, start,
-                       bytes.size());
-  return continues ? fmt::format("{} ({} bytes)", text, bytes.size()) : text;
 }
 
 std::string DescriptionFrom(std::string_view text, size_t start) {
@@ -68,8 +46,6 @@ std::optional<std::string> Described(const Workload& workload,
 
 }  // namespace
 
-std::string Excerpt(std::string_view bytes) { return ExcerptFrom(bytes, 0); }
-
 std::string ResultText(const Workload& workload, const Operation* operation,
                        std::string_view result) {
   const auto text = Described(workload, operation, result);
@@ -94,7 +70,7 @@ ResultTexts Contrast(const Workload& workload, const Operation* operation,
   }
   const size_t start =
       StartOfPart(FirstDifference(actual, expected), kExcerptBytes);
-  return {ExcerptFrom(actual, start), ExcerptFrom(expected, start)};
+  return {Excerpt(actual, start), Excerpt(expected, start)};
 }
 
 }  // namespace harness::node_sim

@@ -1,17 +1,13 @@
-// Shows bytes and results in explanations.
+// Shows results in explanations.
 #pragma once
 
 #include <string>
 #include <string_view>
 
+#include "harness/backends/node/operations.h"
 #include "harness/backends/node/workload.h"
 
 namespace harness::node_sim {
-
-struct Operation;
-
-// Returns `bytes` in quotes, escaped, and shortened if they are long.
-std::string Excerpt(std::string_view bytes);
 
 // Returns a result of `operation` in the workload's words, or else its excerpt.
 // `operation` is null for any other call.

@@ -12,7 +12,6 @@
 
 #include "harness/backends/node/checks/machine_history.h"
 #include "harness/backends/node/operations.h"
-#include "harness/backends/node/result_text.h"
 #include "raft/base/error.h"
 #include "raft/base/payload.h"
 #include "raft/durable/file_system/paths.h"

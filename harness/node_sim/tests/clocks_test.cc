@@ -67,7 +67,7 @@ class ReturnsALaterTime final : public Registry {
 
 TEST(Clocks, EachDependenceIsFoundAndNamed) {
   for (const Workload& workload :
-       {WorkloadOf<Leases<30>>(), WorkloadOf<Leases<365 * 86'400>>(),
+       {WorkloadOf<Leases<30>>(), WorkloadOf<Leases<31'536'000>>(),
         WorkloadOf<Deadline<1'200'000'000>>(),
         WorkloadOf<Deadline<2'000'000'000>>(), WorkloadOf<ExpiresInSnapshots>(),
         WorkloadOf<ReturnsTheTime>(), WorkloadOf<ReturnsALaterTime>()}) {

@@ -130,9 +130,11 @@ TEST(Upgrades, ARejectedSnapshotNamesItsWriter) {
       return raft::Fail(raft::ErrorCode::kBadBytes, "no mark");
     }
   };
-  class Lenient final : public MarksValues {
-    std::string Encode(const Names& names) const override {
-      return Registry::Encode(names);
+  class Lenient final : public Registry {
+    Names Decode(std::string_view bytes) const override {
+      std::string plain(bytes);
+      std::erase(plain, '!');
+      return Registry::Decode(plain);
     }
   };
   EXPECT_THAT(Search(Upgrade<Lenient, Strict>()).evidence,

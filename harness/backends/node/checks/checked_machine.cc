@@ -12,7 +12,6 @@
 #include "harness/backends/node/events.h"
 #include "harness/backends/node/operations.h"
 #include "harness/backends/node/preemption.h"
-#include "harness/backends/node/result_text.h"
 #include "raft/base/payload.h"
 #include "raft/wire/conf_change_codec.h"
 

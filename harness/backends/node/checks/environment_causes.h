@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "harness/backends/node/checks/diagnosis.h"
+#include "harness/backends/node/checks/finding.h"
 #include "harness/backends/node/checks/machine_history.h"
 #include "harness/backends/node/workload.h"
 

@@ -1,5 +1,7 @@
 #include "harness/backends/node/checks/machine_history.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <string_view>
 #include <variant>
@@ -71,6 +73,26 @@ MachineHistory AppliesUpTo(const CommittedLog& log, size_t position,
     if (repeats || !log[at].is_repeat) calls.push_back({.position = at + 1});
   }
   return calls;
+}
+
+std::string ChangeText(const raft::ConfChangeV2& change) {
+  if (change.changes.empty()) return "leave the joint configuration";
+  std::string text;
+  for (const raft::ConfChangeSingle& one : change.changes) {
+    using enum raft::ConfChangeType;
+    text += fmt::format("{}{} {}", text.empty() ? "" : ", ",
+                        one.type == kAddNode          ? "add voter"
+                        : one.type == kAddLearnerNode ? "add learner"
+                        : one.type == kRemoveNode     ? "remove node"
+                                                      : "update node",
+                        one.node_id);
+  }
+  return text;
+}
+
+MachineHistory CallsOfFirstReplica(const Committed& committed) {
+  const auto begin = committed.first_replica->begin();
+  return {begin, begin + static_cast<ptrdiff_t>(committed.calls)};
 }
 
 CallSpan CallsBefore(const WrittenSnapshot& written) {

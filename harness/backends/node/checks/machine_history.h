@@ -62,6 +62,7 @@ struct WrittenSnapshot {
   Release release = Release::kCurrent;  // Of the writer.
 };
 
+std::string ChangeText(const raft::ConfChangeV2& change);
 // Calls Apply or Changed.
 raft::Result<std::string> ApplyTo(raft::StateMachine& machine,
                                   const Committed& committed);
@@ -76,6 +77,8 @@ void RepeatCalls(const CommittedLog& log, raft::StateMachine& machine,
 // The calls that lead to `position` without a fault.
 MachineHistory AppliesUpTo(const CommittedLog& log, size_t position,
                            bool repeats);
+// The calls of the first replica that applied `committed`, before it did.
+MachineHistory CallsOfFirstReplica(const Committed& committed);
 // The writer's calls before TakePicture.
 CallSpan CallsBefore(const WrittenSnapshot& written);
 // Takes a picture and writes it. An error gives no bytes.

@@ -34,27 +34,6 @@ bool IsSameEntry(const Committed& a, const Committed& b) {
          a.operation == b.operation && a.entry.data == b.entry.data;
 }
 
-std::string ChangeText(const raft::ConfChangeV2& change) {
-  if (change.changes.empty()) return "leave the joint configuration";
-  std::string text;
-  for (const raft::ConfChangeSingle& one : change.changes) {
-    using enum raft::ConfChangeType;
-    text += fmt::format("{}{} {}", text.empty() ? "" : ", ",
-                        one.type == kAddNode          ? "add voter"
-                        : one.type == kAddLearnerNode ? "add learner"
-                        : one.type == kRemoveNode     ? "remove node"
-                                                      : "update node",
-                        one.node_id);
-  }
-  return text;
-}
-
-// The calls of the first replica that applied `committed`, before it did.
-MachineHistory CallsOfFirstReplica(const Committed& committed) {
-  const auto begin = committed.first_replica->begin();
-  return {begin, begin + static_cast<ptrdiff_t>(committed.calls)};
-}
-
 }  // namespace
 
 Instance Oracle::InstanceOf(raft::NodeId node, MachinePtr machine) {

@@ -8,7 +8,6 @@
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <threads.h>
-#include <time.h>
 #include <unistd.h>
 
 #include <array>
@@ -17,6 +16,7 @@
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
+#include <ctime>
 
 #include "harness/backends/node/clock/wall_clock.h"
 
@@ -37,10 +37,10 @@ bool AreInOneFile(const void* a, const void* b) {
 // constructor has run, and the guard of a local static calls `syscall`.
 class Replaced {
  public:
-  constexpr Replaced(const char* name, void (*interceptor)())
+  constexpr Replaced(const char* name, void (*interceptor)()) noexcept
       : name_(name), interceptor_(interceptor) {}
 
-  void* Get() {
+  void* Get() noexcept {
     void* found = found_.load(std::memory_order_relaxed);
     if (found == nullptr)
       found_.store(found = Find(), std::memory_order_relaxed);

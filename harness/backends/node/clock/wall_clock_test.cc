@@ -4,11 +4,11 @@
 #include <pthread.h>
 #include <semaphore.h>
 #include <sys/time.h>
-#include <time.h>
 
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
+#include <ctime>
 #include <functional>
 #include <future>
 #include <mutex>
