@@ -34,7 +34,7 @@ def engine(kind, row):
 def of_state_machine(run: work.Record, total: work.Record) -> Iterator[str]:
     """Its own counts and goals. Those of the library's clusters are in the report."""
     if counts := total["state_machine"]:
-        yield ", ".join(f"{times:,} {name}" for name, times in counts.items())
+        yield ", ".join(f"{name}: {times:,}" for name, times in counts.items())
     if total["histories"]:
         yield work.checks(total)
     if reached := [f"{goal} ({times:,})" for goal, times in sorted(run["milestones"].items())

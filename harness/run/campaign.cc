@@ -90,6 +90,9 @@ class Campaign {
     Work(*backend, watchdog);
     watchdog.reset();
     threads.clear();
+    // The search may have ended before its first seed.
+    if (runs_of_calls_ != 0 && measured_.violation && result_.violations == 0)
+      AddViolation(spec_.first, measured_, /*is_calls=*/true);
     if (result_.record.doubts.empty())
       result_.record.doubts = (*backend)->Doubts();
     return Finish();

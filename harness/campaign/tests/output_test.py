@@ -72,7 +72,7 @@ class OutputTest(unittest.TestCase):
         gaps = {"milestones": {}, "could": dict.fromkeys(names, (1, 0)), "ignored": names}
         run = any_run("", could={}, offered=["swarm"], incomplete_models=names,
                       backends=dict.fromkeys(("core", "node", "server"), gaps),
-                      engines=dict.fromkeys(("pct", *work.SINGLE[1:], *work.PROPERTIES, *names), row))
+                      engines=dict.fromkeys(("pct", *work.SINGLE[2:], *work.PROPERTIES, *names), row))
         campaign = mock.Mock(failed={}, plan=mock.Mock(has_more_engines=True))
         store = Store(self.work)
         lines = list(summary.words(store, campaign, run, judge(store, [run], ()), False, ""))
@@ -128,7 +128,7 @@ class OutputTest(unittest.TestCase):
         printed = self.search(0, program, "--engines=all", "--actions=200k").stdout
         self.assertRegex(printed, r"\n  rapidcheck .*\n  explore ")
         self.assertIn("Coverage goals not reached (node): sometimes: never", printed)
-        self.assertRegex(printed, r"(?s)\n  calls .* commands, .*reached: sometimes: term 1")
+        self.assertRegex(printed, r"(?s)\n  calls .*commands: .*reached: sometimes: term 1")
         self.assertNotRegex(printed, "fuzz|server|--engines|elections|chunked snapshot")
         for name, text in self.report(program).items():
             if name in ("report.html", "report.md"):
