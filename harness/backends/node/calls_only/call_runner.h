@@ -20,6 +20,8 @@ namespace harness::node_sim {
 // The options of the action `restore`.
 inline constexpr uint64_t kIntoNewInstance = 0;
 inline constexpr uint64_t kIntoLaggingInstance = 1;
+// The `nth` of a `propose` or a `read` whose client gets no response.
+inline constexpr uint64_t kResponseIsLost = 1;
 
 // All calls go to the current instance, which has applied the whole log.
 class CallRunner {

@@ -100,11 +100,27 @@ class Projection {
  private:
   static constexpr uint64_t kInitialMembersMax = 9;
 
+  // True if no request has followed its result, and a later one of its client
+  // has looked for a result before that came.
+  bool IsUnseen(const Operation& operation) const {
+    bool is_skipped = false;
+    for (const Operation& later : run_.operations.all()) {
+      if (later.follows == &operation) return false;
+      is_skipped |= later.number > operation.number &&
+                    later.client() == operation.client() &&
+                    later.name.ends_with(kAfterAResult) &&
+                    (later.follows == nullptr ||
+                     later.follows->number < operation.number);
+    }
+    return is_skipped;
+  }
+
   // Unless it is redrawn, the request keeps its bytes when earlier ones are
   // removed.
   Action Request(Verb verb, const Operation& operation) {
     if (redraws_) {
       return {.verb = verb,
+              .nth = IsUnseen(operation) ? kResponseIsLost : 0,
               .client = operation.client(),
               .key = operation.variant >> 8U,
               .option = operation.variant & 0xffU};
