@@ -2,12 +2,14 @@
 // docs/testing-your-state-machine.md has an example.
 #pragma once
 
+#include <concepts>
 #include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "harness/world/properties.h"
@@ -40,11 +42,30 @@ class Draw {
   uint64_t client() const { return client_; }
   // Increases with each request of that client, from 1. A retry keeps it.
   uint64_t sequence() const { return sequence_; }
+  // The last response that this client has received, and its command or query.
+  // Both are empty before the first one, and valid during the generator's call.
+  std::string_view last_result() { return Show(last_result_); }
+  std::string_view last_request() { return Show(last_request_); }
+
+  // For the simulator, and for a test of a generator.
+  void SetLast(std::string_view request, std::string_view result) {
+    last_request_ = request;
+    last_result_ = result;
+  }
+  bool has_shown_last() const { return has_shown_last_; }
 
  private:
+  std::string_view Show(std::string_view last) {
+    has_shown_last_ = true;
+    return last;
+  }
+
   Random random_;
   uint64_t client_;
   uint64_t sequence_;
+  std::string_view last_request_;
+  std::string_view last_result_;
+  bool has_shown_last_ = false;
 };
 
 // A command or query as its client saw it.
@@ -52,6 +73,26 @@ struct ClientOperation {
   bool is_query = false;
   std::string_view request;
   std::optional<std::string_view> response;  // Absent: the outcome is unknown.
+};
+
+// The verdict of Workload::check: a bool, or the reason of a failure.
+class CheckResult {
+ public:
+  // NOLINTBEGIN(*-explicit-*): a check returns any of these.
+  template <std::convertible_to<bool> Holds>
+  CheckResult(const Holds& holds) : holds_(holds) {}
+  // The check holds if `reason` is empty.
+  CheckResult(std::string reason)
+      : holds_(reason.empty()), reason_(std::move(reason)) {}
+  CheckResult(const char* reason) : CheckResult(std::string(reason)) {}
+  operator bool() const { return holds_; }
+  // NOLINTEND(*-explicit-*)
+
+  const std::string& reason() const { return reason_; }
+
+ private:
+  bool holds_;
+  std::string reason_;
 };
 
 // A specification that the clients' history must be linearizable against.
@@ -81,10 +122,12 @@ struct Workload {
   // Returns an argument for StateMachine::Query. Null: Query is never called.
   std::function<std::string(Draw&)> query = nullptr;
   // An invariant of the state, checked after every Apply and Restore.
-  std::function<bool(raft::StateMachine&)> check = nullptr;
+  std::function<CheckResult(raft::StateMachine&)> check = nullptr;
   // Return a command and a query as text. Null: reports show escaped bytes.
   std::function<std::string(std::string_view)> describe = nullptr;
   std::function<std::string(std::string_view)> describe_query = nullptr;
+  // Returns the `response` of a command or query as text. Null: escaped bytes.
+  std::function<std::string(const ClientOperation&)> describe_result = nullptr;
   // If true, clients resend commands, so a command can commit twice. The state
   // machine must then apply each command only once.
   bool retries = false;
@@ -114,6 +157,11 @@ struct Workload {
   // With `real_folders`, a search is inconclusive if the temporary folder does
   // not show which pages a power cut would lose. This lets it pass.
   bool may_skip_power_cuts = false;
+  // As `make` and `open`, for the previous release of the state machine.
+  // Members then start on either, and upgrade at a restart. With `open`, that
+  // needs `open_previous`. `check` sees only the current release.
+  decltype(make) make_previous = nullptr;
+  decltype(open) open_previous = nullptr;
 };
 
 }  // namespace simulation

@@ -1,5 +1,5 @@
 // CallRunner: makes a node's calls on a state machine, without a cluster.
-// docs/testing-your-state-machine.md#calls-first lists its actions.
+// docs/testing-your-state-machine.md#calls-alone lists its actions.
 #pragma once
 
 #include <cstdint>
@@ -20,6 +20,8 @@ namespace harness::node_sim {
 // The options of the action `restore`.
 inline constexpr uint64_t kIntoNewInstance = 0;
 inline constexpr uint64_t kIntoLaggingInstance = 1;
+// The `nth` of a `propose` or a `read` whose client gets no response.
+inline constexpr uint64_t kResponseIsLost = 1;
 
 // All calls go to the current instance, which has applied the whole log.
 class CallRunner {
@@ -51,7 +53,7 @@ class CallRunner {
   std::unique_ptr<LoneReplica> NewReplica();
   void CatchUp(LoneReplica& replica);
   void Describe(std::string_view call, const Operation& operation);
-  void AddResult(const std::string& result);
+  void AddResult(const Operation& operation, const std::string& result);
 
   RunState& run_;
   std::vector<raft::Entry> log_;  // The entries that reach a state machine.

@@ -33,6 +33,9 @@ class LoneReplica {
   // NodeDisk::CutPower, and starts as a node does.
   void Reopen(std::optional<uint64_t> power_cut);
 
+  Release release() const {
+    return machine_ ? machine_->release() : Release::kCurrent;
+  }
   size_t position() const { return machine_ ? machine_->position() : 0; }
   // `entry` is a command or the addition of an initial member.
   std::string Apply(const raft::Entry& entry);
@@ -46,6 +49,9 @@ class LoneReplica {
   std::optional<size_t> picture_position() const;
   // Returns nothing without an unwritten picture, or after a violation.
   std::optional<raft::Snapshot> WritePicture();
+  bool RestoresInPieces() const {
+    return !run_.events.violated() && machine_ && machine_->RestoresInPieces();
+  }
   void Restore(const raft::Snapshot& snapshot, bool in_pieces);
 
  private:

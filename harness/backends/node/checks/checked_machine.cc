@@ -8,7 +8,7 @@
 #include <utility>
 #include <variant>
 
-#include "harness/backends/node/checks/diagnosis.h"
+#include "harness/backends/node/checks/late_snapshot.h"
 #include "harness/backends/node/events.h"
 #include "harness/backends/node/operations.h"
 #include "harness/backends/node/preemption.h"
@@ -33,8 +33,10 @@ void PutAndOverwrite(const raft::StateMachine::Put& put,
 }  // namespace
 
 // Reports an exception of the workload's code, and returns an empty result.
+// `in_key` replaces `method` in the signature, which campaign stores keep.
 template <typename Call>
-auto CheckedMachine::Guarded(std::string_view method, const Call& call) {
+auto CheckedMachine::Guarded(std::string_view method, const Call& call,
+                             std::string_view in_key) {
   const Preemption::Shield shield;  // The workload may hold its own mutexes.
   std::string text = "an exception of an unknown type";
   std::string message;
@@ -53,15 +55,18 @@ auto CheckedMachine::Guarded(std::string_view method, const Call& call) {
     failed_ |= executor_.current() == WorkerId::kApply;
     throw std::runtime_error(std::string(kInjected));
   }
-  run_.events.Violate(kNoMachineFailure, KeyOfException(method, message),
+  run_.events.Violate(kNoMachineFailure,
+                      KeyOfException(in_key.empty() ? method : in_key, message),
                       "{} throws on {}, and an exception stops a node: {}",
-                      method, Name(), text);
+                      method, run_.oracle.NameOfThrower(instance_), text);
   return decltype(call())();
 }
 
 raft::Result<void> CheckedMachine::Open() {
   if (run_.workload.open == nullptr) {
-    instance_ = run_.oracle.NewInstance(instance_.node);
+    stored_.environment().Start();
+    instance_ =
+        run_.oracle.NewInstance(instance_.node, stored_.environment().get());
     if (!instance_.machine->DurableIndex()) return {};
     return raft::Fail(raft::ErrorCode::kBadConfig,
                       "a state machine with a DurableIndex needs "
@@ -261,39 +266,29 @@ raft::StateMachine::Picture CheckedMachine::TakePicture() {
   MaybeThrow("TakePicture");
   snapshot_position_ = instance_.position;
   run_.events.NoteCall("Node {} calls TakePicture.", instance_.node);
-  std::string at_once = Guarded("TakePicture or its function", [&] {
-    return BytesOf(instance_.machine->TakePicture()).value_or("");
-  });
-  return Observed(
-      Guarded("TakePicture", [&] { return instance_.machine->TakePicture(); }),
-      std::move(at_once));
-}
-
-// `at_once` was written at TakePicture, and `later` from the picture taken
-// then. A state machine that writes different bytes for one state is not judged
-// here.
-void CheckedMachine::CheckNotAliased(const WrittenSnapshot& written,
-                                     const std::string& at_once,
-                                     const std::string& later) {
-  if (later == at_once || written.position == instance_.position ||
-      !AliasesState(run_.workload, run_.oracle.log(), written)) {
-    return;
+  constexpr std::string_view kEither = "TakePicture or its function";
+  const auto take = [&] { return instance_.machine->TakePicture(); };
+  raft::Result<std::string> at_once;
+  {
+    const Preemption::Shield shield;
+    const Picture first = Guarded("TakePicture", take, kEither);
+    if (run_.events.violated()) return Observed({}, "");
+    at_once = Guarded(
+        "A snapshot's function", [&] { return BytesOf(first); }, kEither);
   }
-  run_.events.Violate(kReplicasMatchReference, kAliasedSnapshot.key,
-                      "{} writes the snapshot {}, but its state at "
-                      "TakePicture was {}. {}",
-                      Name(), Excerpt(later), Excerpt(at_once),
-                      kAliasedSnapshot.text);
+  return Observed(Guarded("TakePicture", take), std::move(at_once));
 }
 
 // Keeps the form of the picture, because the node treats the two differently.
-raft::StateMachine::Picture CheckedMachine::Observed(Picture picture,
-                                                     std::string at_once) {
+// `at_once` is from another picture of the same state.
+raft::StateMachine::Picture CheckedMachine::Observed(
+    Picture picture, raft::Result<std::string> at_once) {
   const bool is_whole = std::holds_alternative<Bytes>(picture);
   const WrittenSnapshot written = {.snapshot = {},
                                    .position = instance_.position,
                                    .writer = instance_.history,
-                                   .calls = instance_.history->size()};
+                                   .calls = instance_.history->size(),
+                                   .release = instance_.release};
   const auto first = std::make_shared<std::optional<std::string>>();
   Bytes write = [this, picture = std::move(picture), written, first,
                  at_once = std::move(at_once)]() -> raft::Result<std::string> {
@@ -318,15 +313,18 @@ raft::StateMachine::Picture CheckedMachine::Observed(Picture picture,
       *first = *bytes;
       last_written_ = {written.position, bytes->size()};
       run_.NoteSnapshot(instance_.node, bytes->size());
-      run_.oracle.Wrote(written, *bytes);
+      const WrittenSnapshot& late = run_.oracle.Wrote(written, *bytes);
       run_.events.NoteCall("Node {} writes a snapshot of {} bytes.",
                            instance_.node, bytes->size());
-      Guarded("TakePicture",
-              [&] { CheckNotAliased(written, at_once, *bytes); });
+      Guarded("TakePicture", [&] {
+        if (at_once)
+          CheckLateSnapshot(run_, Name(), late, position(), *at_once);
+      });
     } else if (*first != *bytes) {
       run_.events.Violate(kNoMachineFailure, "snapshot_varies",
                           "a snapshot's function on {} writes other bytes "
-                          "when it is called again",
+                          "when it is called again. Read the clock and fix the "
+                          "order of records in TakePicture",
                           Name());
     }
     return bytes;
@@ -373,8 +371,10 @@ raft::Result<void> CheckedMachine::Load(const raft::Snapshot& snapshot,
   }
   failed_ = Fails(faults_.restore_fails, "Restore");
   if (failed_) return InjectedError();
-  Guarded("Restore",
-          [&] { run_.oracle.Restore(instance_, snapshot, in_pieces); });
+  const Preemption::Shield shield;
+  Guarded(
+      RestoreName(*instance_.machine, in_pieces),
+      [&] { run_.oracle.Restore(instance_, snapshot, in_pieces); }, "Restore");
   if (disk_error_) return std::unexpected(*disk_error_);
   snapshot_position_ = instance_.position;
   run_.NoteSnapshot(instance_.node, snapshot.data.size());
@@ -398,9 +398,11 @@ void CheckedMachine::ListCommands() {
 std::optional<raft::StateDigest> CheckedMachine::CurrentStateDigest() {
   if (run_.settings.digests == 0 || run_.events.violated()) return std::nullopt;
   const Preemption::Shield shield;
+  // The other release may have a digest.
+  const uint64_t stand_in = HasPreviousRelease(run_.workload) ? UINT32_MAX : 0;
   const raft::StateDigest own =
       instance_.machine->CurrentStateDigest().value_or(
-          raft::StateDigest{.value = position()});
+          raft::StateDigest{.scheme = stand_in, .value = position()});
   const uint64_t release = instance_.node % run_.settings.digests;
   return raft::StateDigest{.scheme = own.scheme + release,
                            .value = own.value + release};

@@ -73,11 +73,14 @@ class CheckedMachine final : public raft::StateMachine {
   raft::Result<void> FlushState() override;
   std::optional<raft::StateDigest> CurrentStateDigest() override;
 
-  raft::StateMachine* inner() const { return instance_.machine.get(); }
+  raft::StateMachine* inner() const {
+    return instance_.machine == nullptr ? nullptr : &instance_.machine->inner();
+  }
   // The result of DurableIndex at Open.
   const std::optional<raft::Index>& opened_at() const { return opened_at_; }
   // True after an injected failure that must stop the node.
   bool failed() const { return failed_; }
+  Release release() const { return instance_.release; }
   size_t position() const { return instance_.position; }
   // The position at the last TakePicture, FlushState or Restore.
   size_t snapshot_position() const { return snapshot_position_; }
@@ -95,7 +98,7 @@ class CheckedMachine final : public raft::StateMachine {
   std::optional<QueryResult> TakeResult(const Operation& query);
 
  private:
-  std::string Name() const { return run_.events.Name(instance_.node); }
+  std::string Name() const { return run_.oracle.Name(instance_); }
   // Returns false if the call is a violation.
   bool MayRun(std::string_view method, WorkerId worker);
   Committed WithWorkloadContext(const raft::Entry& entry,
@@ -105,10 +108,9 @@ class CheckedMachine final : public raft::StateMachine {
   bool Fails(bool& fault, std::string_view method);
   void MaybeThrow(std::string_view method);
   template <typename Call>
-  auto Guarded(std::string_view method, const Call& call);
-  void CheckNotAliased(const WrittenSnapshot& written,
-                       const std::string& at_once, const std::string& later);
-  Picture Observed(Picture picture, std::string at_once);
+  auto Guarded(std::string_view method, const Call& call,
+               std::string_view in_key = {});
+  Picture Observed(Picture picture, raft::Result<std::string> at_once);
   raft::Result<void> Load(const raft::Snapshot& snapshot, bool in_pieces);
 
   RunState& run_;

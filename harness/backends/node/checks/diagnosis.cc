@@ -1,15 +1,14 @@
 #include "harness/backends/node/checks/diagnosis.h"
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
-#include <exception>
 #include <memory>
 #include <ranges>
 #include <span>
 #include <utility>
 #include <vector>
 
+#include "harness/backends/node/checks/environment_causes.h"
 #include "harness/backends/node/checks/short_lived_arguments.h"
 #include "harness/backends/node/workload_files.h"
 #include "raft/base/payload.h"
@@ -17,79 +16,91 @@
 namespace harness::node_sim {
 namespace {
 
-constexpr Finding kNondeterministic = {
+constexpr KnownFinding kNondeterministic = {
     "nondeterministic",
     "Cause: the state machine is not deterministic. The same calls give "
-    "different results on two new instances. Look for clocks, random numbers, "
+    "different results on two new instances. Look for a steady clock, random "
+    "numbers, "
     "addresses, and shared or uninitialized variables"};
-constexpr Finding kCommandsAlone = {
+constexpr KnownFinding kCommandsAlone = {
     "commands_alone",
     "Cause: these commands break the check by themselves, on a single instance "
     "and without any fault. The bug is in Apply or in the check"};
-constexpr Finding kRetry = {
+constexpr KnownFinding kRetry = {
     "retry_applied_twice",
     "Cause: a retried command took effect twice. A client may send a command "
     "again, so Apply must recognize the repeat, for example by its client and "
     "sequence number"};
-constexpr Finding kQueryWrites = {
+constexpr KnownFinding kQueryWrites = {
     "query_writes",
     "Cause: Query changes the state. The result is right if the earlier "
     "queries are left out. Query must only read"};
-constexpr Finding kRestoreKeepsState = {
+constexpr KnownFinding kRestoreKeepsState = {
     "restore_keeps_state",
     "Cause: Restore keeps part of the old state. Clear every container and "
     "cache before you load the snapshot"};
-constexpr Finding kRestoreKeepsInitialState = {
+constexpr KnownFinding kRestoreKeepsInitialState = {
     "restore_keeps_state",
     "Cause: Restore keeps part of the old state, and adds the snapshot to it. "
     "Clear every container, and assign every field"};
-constexpr Finding kRestoreSkipsState = {
+constexpr KnownFinding kRestoreSkipsState = {
     "restore_keeps_state",
     "Cause: Restore leaves part of the state unchanged. Look for a field that "
     "is saved but not restored"};
-constexpr Finding kRestoreLosesState = {
+constexpr KnownFinding kRestoreLosesState = {
     "restore_loses_state",
     "Cause: Restore loses or alters state that the snapshot contains. Look for "
     "a field that it resets, misreads or computes wrongly"};
-constexpr Finding kIncompleteSnapshot = {
+constexpr KnownFinding kIncompleteSnapshot = {
     "incomplete_snapshot",
     "Cause: state is missing from the snapshot. Save every field in "
     "TakePicture, or rebuild it in Restore. The iteration order of a hash "
     "container is state too"};
-constexpr Finding kKeepsView = {
+constexpr KnownFinding kAliasedSnapshot = {
+    "snapshot_aliases_state",
+    "Cause: the snapshot includes commands from after TakePicture. The "
+    "function that TakePicture returns runs later, so it must own a copy of "
+    "the state"};
+constexpr KnownFinding kKeepsView = {
     "keeps_view",
     "Cause: the state machine keeps a view or pointer into an argument, which "
     "a node frees after the call. Copy the bytes, or keep the raft::Payload"};
-constexpr Finding kReorderedResult = {
+constexpr KnownFinding kReorderedResult = {
     "iteration_order",
     "Observation: after Restore, the result has the same items in another "
     "order. Look for a result that depends on iteration order, as that of a "
     "hash container, or for fields that Restore swaps"};
-constexpr Finding kReorderedSnapshot = {
+constexpr KnownFinding kReorderedSnapshot = {
     "iteration_order",
     "Observation: a restored instance behaves differently, and writes the "
     "snapshot's bytes in another order. Look for a result that depends on "
     "iteration order, or for a field that is swapped or not saved"};
-constexpr Finding kRestoredDiffers = {
+constexpr KnownFinding kRestoredDiffers = {
     "incomplete_snapshot",
     "Observation: an instance that restores the snapshot differs from the "
     "instance that wrote it. The snapshots of equal instances differ too, so "
     "their bytes do not show whether saving or restoring is wrong"};
-constexpr Finding kUnrepeatable = {
+constexpr KnownFinding kUnrepeatable = {
     "unrepeatable",
     "Observation: a new instance that gets the same calls of Apply, Query and "
     "Restore agrees with the reference. Look for state that TakePicture, "
     "Accepts or the check changes, or that does not come from the log"};
 
+constexpr std::string_view kPiecesMatter =
+    "Cause: RestoreFrom gives another state than Restore does with the same "
+    "bytes. Its pieces may end anywhere, also inside a record, and it must "
+    "replace the whole state";
+
 // An experiment runs on so many instances, so that chance rarely decides it.
 constexpr size_t kInstances = 4;
 
-using CallSpan = std::span<const MachineCall>;
+std::string SortedBytes(std::string bytes) {
+  std::ranges::sort(bytes);
+  return bytes;
+}
 
-bool HasSameBytes(std::string a, std::string b) {
-  std::ranges::sort(a);
-  std::ranges::sort(b);
-  return a == b;
+bool HasSameBytes(const std::string& a, const std::string& b) {
+  return SortedBytes(a) == SortedBytes(b);
 }
 
 std::vector<std::string_view> SortedNumbers(std::string_view text) {
@@ -115,21 +126,6 @@ MachineHistory Joined(CallSpan first, CallSpan second) {
   return calls;
 }
 
-CallSpan CallsBefore(const WrittenSnapshot& written) {
-  return std::span(*written.writer).first(written.calls);
-}
-
-// An experiment may make calls that the run did not. Their exceptions are
-// results, and must not replace the violation.
-template <typename Function>
-std::string ResultOf(const Function& function) {
-  try {
-    return function();
-  } catch (const std::exception& exception) {
-    return std::string("exception: ") + exception.what();
-  }
-}
-
 // Makes new instances and repeats calls on them.
 class Repeater {
  public:
@@ -140,21 +136,8 @@ class Repeater {
     std::string late;  // Written after the writer's remaining calls.
   };
 
-  Repeater(const Workload& workload, const CommittedLog& log)
-      : workload_(workload), log_(log) {}
-
-  // Errors are ignored: they show as a different observation.
-  void Repeat(raft::StateMachine& machine, CallSpan calls) const {
-    for (const MachineCall& call : calls) {
-      if (call.query != nullptr) {
-        machine.Query(call.query->bytes);
-      } else if (call.restored != nullptr) {
-        (void)RestoreTo(machine, call.restored->snapshot, call.in_pieces);
-      } else {
-        (void)ApplyTo(machine, log_[call.position - 1]);
-      }
-    }
-  }
+  Repeater(const Workload& workload, const CommittedLog& log, Release release)
+      : workload_(workload), log_(log), release_(release) {}
 
   // Returns what `observe` returns after `calls`, or nothing if instances
   // disagree. They exist at the same time, so their addresses differ.
@@ -163,10 +146,9 @@ class Repeater {
     std::vector<MachinePtr> machines;
     std::optional<std::string> agreed;
     while (machines.size() < kInstances) {
-      raft::StateMachine& machine =
-          *machines.emplace_back(NewMachine(workload_));
+      TestedMachine& machine = *machines.emplace_back(New());
       std::string seen = ResultOf([&] {
-        Repeat(machine, calls);
+        RepeatCalls(log_, machine, calls);
         return observe(machine);
       });
       if (agreed && *agreed != seen) return std::nullopt;
@@ -175,41 +157,56 @@ class Repeater {
     return agreed;
   }
 
-  std::optional<std::string> SnapshotAfter(CallSpan calls) const {
-    return Agreed(calls, SnapshotOf);
+  // What instances with the same calls write.
+  struct Snapshots {
+    std::string one;
+    bool order_varies = false;
+    bool content_varies = false;  // Not only the order of the bytes does.
+  };
+
+  Snapshots SnapshotsAfter(CallSpan calls) const {
+    Snapshots seen;
+    bool is_first = true;
+    seen.content_varies = !Agreed(calls, [&](raft::StateMachine& machine) {
+      const std::string bytes = SnapshotOf(machine);
+      if (std::exchange(is_first, false)) seen.one = bytes;
+      seen.order_varies |= bytes != seen.one;
+      return SortedBytes(bytes);
+    });
+    return seen;
   }
 
-  // True if `observe` or a snapshot depends on how long the arguments live.
-  bool NeedsArguments(CallSpan calls, const Observer& observe) const {
-    return std::ranges::any_of(
-        std::array<Observer, 2>{observe, SnapshotOf}, [&](const Observer& one) {
-          const std::optional<std::string> agreed = Agreed(calls, one);
-          const MachinePtr machine = NewMachine(workload_);
-          ShortLivedArguments caller(*machine);
-          return agreed && *agreed != ResultOf([&] {
-                   Repeat(caller, calls);
-                   return one(*machine);
-                 });
-        });
+  // As Agreed, on one instance whose arguments end with their calls.
+  std::string WithShortLivedArguments(CallSpan calls,
+                                      const Observer& observe) const {
+    const MachinePtr machine = New();
+    ShortLivedArguments caller(*machine);
+    return ResultOf([&] {
+      RepeatCalls(log_, caller, calls);
+      return observe(*machine);
+    });
   }
 
   Pictures PicturesOf(const WrittenSnapshot& written) const {
-    const MachinePtr machine = NewMachine(workload_);
+    const MachinePtr machine = New();
     Pictures pictures;
     pictures.late = ResultOf([&] {
-      Repeat(*machine, CallsBefore(written));
+      RepeatCalls(log_, *machine, CallsBefore(written));
       pictures.first = SnapshotOf(*machine);
       pictures.second = SnapshotOf(*machine);
       const raft::StateMachine::Picture picture = machine->TakePicture();
-      Repeat(*machine, std::span(*written.writer).subspan(written.calls));
+      RepeatCalls(log_, *machine,
+                  std::span(*written.writer).subspan(written.calls));
       return BytesOf(picture).value_or("");
     });
     return pictures;
   }
 
+  bool RestoresInPieces() const { return New()->RestoresInPieces(); }
+
   // True if a new instance returns the reference's results up to `position`.
   bool ResultsRecur(size_t position) const {
-    const MachinePtr machine = NewMachine(workload_);
+    const MachinePtr machine = New();
     return std::ranges::all_of(
         log_ | std::views::take(position), [&](const Committed& committed) {
           return committed.is_repeat ||
@@ -217,22 +214,18 @@ class Repeater {
         });
   }
 
-  // The calls that lead to `position` without a fault.
   MachineHistory Applies(size_t position, bool repeats) const {
-    MachineHistory calls;
-    for (size_t at = 0; at < position; ++at) {
-      if (repeats || !log_[at].is_repeat) calls.push_back({.position = at + 1});
-    }
-    return calls;
+    return AppliesUpTo(log_, position, repeats);
   }
 
  private:
-  static std::string SnapshotOf(raft::StateMachine& machine) {
-    return BytesOf(machine.TakePicture()).value_or("");
+  MachinePtr New() const {
+    return NewMachine(workload_, {.release = release_});
   }
 
   const Workload& workload_;
   const CommittedLog& log_;
+  const Release release_;
 };
 
 class Experiments {
@@ -241,8 +234,9 @@ class Experiments {
       : repeater_(repeater), mismatch_(mismatch) {}
 
   Finding Run() {
-    const Finding finding = Compare();
-    return disagreed_ ? kNondeterministic : finding;
+    Finding finding = Compare();
+    if (disagreed_) return kNondeterministic;
+    return finding;
   }
 
  private:
@@ -252,11 +246,6 @@ class Experiments {
     return agreed.value_or("");
   }
   bool Agrees(CallSpan calls) { return Observe(calls) == correct_; }
-  // The other experiments have permanent arguments.
-  Finding Unrepeatable(CallSpan calls) const {
-    return repeater_.NeedsArguments(calls, mismatch_.observe) ? kKeepsView
-                                                              : kUnrepeatable;
-  }
 
   Finding Compare() {
     const MachineHistory& history = mismatch_.history;
@@ -277,7 +266,13 @@ class Experiments {
   // Removes parts of the wrong instance's history until it agrees.
   Finding Explain(MachineHistory history) {
     const std::string wrong = Observe(history);
-    if (wrong == correct_) return Unrepeatable(history);
+    if (wrong == correct_) {
+      // The other experiments have permanent arguments.
+      return repeater_.WithShortLivedArguments(history, mismatch_.observe) ==
+                     correct_
+                 ? kUnrepeatable
+                 : kKeepsView;
+    }
     const bool reordered = IsReordering(wrong, correct_);
     for (;;) {
       std::erase_if(history, [](const MachineCall& call) {
@@ -289,8 +284,10 @@ class Experiments {
           [](const MachineCall& call) { return call.restored != nullptr; });
       if (last == history.rend()) return kNondeterministic;
       const CallSpan since(last.base() - 1, history.end());
-      if (Agrees(since))
-        return reordered ? kReorderedResult : kRestoreKeepsState;
+      if (Agrees(since)) {
+        return NameRestore(reordered ? kReorderedResult : kRestoreKeepsState,
+                           history, history.size() - since.size());
+      }
       // The writer of the snapshot may have been wrong already.
       MachineHistory inherited =
           Joined(CallsBefore(*last->restored), since.subspan(1));
@@ -304,11 +301,30 @@ class Experiments {
     const WrittenSnapshot& written = *since.front().restored;
     const Repeater::Pictures pictures = repeater_.PicturesOf(written);
     if (AgreesWith(pictures.first, since)) {
-      const bool aliased = AgreesWith(pictures.second, since) &&
-                           !AgreesWith(pictures.late, since);
-      return aliased ? kAliasedSnapshot : Unrepeatable(CallsBefore(written));
+      if (AgreesWith(pictures.second, since) &&
+          !AgreesWith(pictures.late, since)) {
+        return kAliasedSnapshot;
+      }
+      const std::string from_views =
+          repeater_.WithShortLivedArguments(CallsBefore(written), SnapshotOf);
+      return AgreesWith(from_views, since) ? kUnrepeatable : kKeepsView;
     }
-    return reordered ? kReorderedResult : ExplainRestore(since);
+    return NameRestore(reordered ? kReorderedResult : ExplainRestore(since),
+                       since, 0);
+  }
+
+  // `finding` blames the Restore at `calls[at]`, which may be a RestoreFrom.
+  Finding NameRestore(Finding finding, CallSpan calls, size_t at) {
+    if (!calls[at].in_pieces) return finding;
+    MachineHistory whole(calls.begin(), calls.end());
+    whole[at].in_pieces = false;
+    if (Agrees(whole)) return {finding.key, std::string(kPiecesMatter)};
+    if (!repeater_.RestoresInPieces()) return finding;
+    constexpr std::string_view kName = "Restore";
+    for (size_t end = 0;
+         (end = finding.text.find(kName, end)) != std::string::npos;)
+      finding.text.insert(end += kName.size(), "From");
+    return finding;
   }
 
   // As Agrees(since), with other data in the snapshot.
@@ -321,28 +337,32 @@ class Experiments {
   }
 
   // Restores the snapshot into a new instance and into a used one, which is in
-  // the writer's state, and compares the snapshots that they then write.
-  Finding ExplainRestore(CallSpan since) {
+  // the writer's state, and compares the snapshots that they then write. The
+  // bytes only select a cause. A few instances may agree on their order by
+  // chance, so no cause rests on it.
+  KnownFinding ExplainRestore(CallSpan since) {
     const WrittenSnapshot& written = *since.front().restored;
     const CallSpan before = CallsBefore(written);
     const std::string read(written.snapshot.data.view());
-    const auto of_new = repeater_.SnapshotAfter(since.first(1));
+    const auto of_writer = repeater_.SnapshotsAfter(before);
+    const auto of_new = repeater_.SnapshotsAfter(since.first(1));
     const auto of_used =
-        repeater_.SnapshotAfter(Joined(before, since.first(1)));
-    if (!of_new || !of_used || repeater_.SnapshotAfter(before) != read) {
+        repeater_.SnapshotsAfter(Joined(before, since.first(1)));
+    if (of_writer.content_varies || of_new.content_varies ||
+        of_used.content_varies || !HasSameBytes(of_writer.one, read)) {
       return kRestoredDiffers;
     }
-    if (!HasSameBytes(*of_new, *of_used)) {
-      return std::max(of_new->size(), of_used->size()) > read.size()
+    if (!HasSameBytes(of_new.one, of_used.one)) {
+      return std::max(of_new.one.size(), of_used.one.size()) > read.size()
                  ? kRestoreKeepsInitialState
                  : kRestoreSkipsState;
     }
-    if (*of_new == read ||
-        (*of_new == *of_used && Agrees(Joined(before, since)))) {
+    if (of_new.one == read || Agrees(Joined(before, since)))
       return kIncompleteSnapshot;
-    }
-    return IsReordering(*of_new, read) ? kReorderedSnapshot
-                                       : kRestoreLosesState;
+    if (!IsReordering(of_new.one, read)) return kRestoreLosesState;
+    return of_writer.order_varies || of_new.order_varies || of_used.order_varies
+               ? kRestoredDiffers
+               : kReorderedSnapshot;
   }
 
   const Repeater& repeater_;
@@ -355,23 +375,33 @@ class Experiments {
 
 Finding Diagnose(const Workload& workload, const CommittedLog& log,
                  const Mismatch& mismatch) {
-  const Repeater repeater(workload, log);
-  return Experiments(repeater, mismatch).Run();
+  if (auto cause = DiagnoseEnvironment(workload, log, mismatch.history,
+                                       mismatch.release, mismatch.observe))
+    return *cause;
+  if (const auto& other = mismatch.expected_after) {
+    if (auto cause = DiagnoseEnvironment(
+            workload, log, *other, mismatch.expected_release, mismatch.observe))
+      return *cause;
+  }
+  const Repeater current(workload, log, Release::kCurrent);
+  Finding finding = Experiments(current, mismatch).Run();
+  if (finding.key != kUnrepeatable.key || !HasPreviousRelease(workload))
+    return finding;
+  // Only the previous release may have the bug.
+  const Repeater previous(workload, log, Release::kPrevious);
+  Finding other = Experiments(previous, mismatch).Run();
+  if (other.key != kAliasedSnapshot.key && other.key != kKeepsView.key)
+    return finding;
+  other.text += ". That bug is in the previous release";
+  return other;
 }
 
 std::string ObserveAfter(const Workload& workload, const CommittedLog& log,
-                         const MachineHistory& history,
-                         const Observer& observe) {
-  const MachinePtr machine = NewMachine(workload);
-  Repeater(workload, log).Repeat(*machine, history);
+                         const MachineHistory& history, const Observer& observe,
+                         Release release) {
+  const MachinePtr machine = NewMachine(workload, {.release = release});
+  RepeatCalls(log, *machine, history);
   return observe(*machine);
-}
-
-bool AliasesState(const Workload& workload, const CommittedLog& log,
-                  const WrittenSnapshot& written) {
-  const Repeater::Pictures pictures =
-      Repeater(workload, log).PicturesOf(written);
-  return pictures.first == pictures.second && pictures.late != pictures.first;
 }
 
 }  // namespace harness::node_sim

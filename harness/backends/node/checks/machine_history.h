@@ -5,10 +5,13 @@
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "harness/backends/node/operations.h"
+#include "harness/backends/node/tested_machine.h"
 #include "raft/base/error.h"
 #include "raft/cluster/state_machine.h"
 #include "raft/types.h"
@@ -26,6 +29,7 @@ struct MachineCall {
 };
 
 using MachineHistory = std::vector<MachineCall>;
+using CallSpan = std::span<const MachineCall>;
 
 // A command or membership change. Other entries never reach a state machine.
 struct Committed {
@@ -39,6 +43,7 @@ struct Committed {
   // The first replica that applied it had made `calls` of this history.
   const MachineHistory* first_replica = nullptr;
   size_t calls = 0;
+  Release first_release = Release::kCurrent;
   bool was_applied = false;  // By a replica, without a disk fault.
   // As the nodes see it. `entry` and `change` have the workload's context.
   raft::ConfChangeV2 proposed = {};
@@ -54,14 +59,30 @@ struct WrittenSnapshot {
   // The first `calls` of this history preceded TakePicture.
   const MachineHistory* writer = nullptr;
   size_t calls = 0;
+  Release release = Release::kCurrent;  // Of the writer.
 };
 
+std::string ChangeText(const raft::ConfChangeV2& change);
 // Calls Apply or Changed.
 raft::Result<std::string> ApplyTo(raft::StateMachine& machine,
                                   const Committed& committed);
 // Calls Restore, or RestoreFrom with small pieces.
 raft::Result<void> RestoreTo(raft::StateMachine& machine,
                              const raft::Snapshot& snapshot, bool in_pieces);
+// The function of `machine` that RestoreTo calls.
+std::string_view RestoreName(const raft::StateMachine& machine, bool in_pieces);
+// Makes `calls` again. Errors are ignored: they show in later results.
+void RepeatCalls(const CommittedLog& log, raft::StateMachine& machine,
+                 CallSpan calls);
+// The calls that lead to `position` without a fault.
+MachineHistory AppliesUpTo(const CommittedLog& log, size_t position,
+                           bool repeats);
+// The calls of the first replica that applied `committed`, before it did.
+MachineHistory CallsOfFirstReplica(const Committed& committed);
+// The writer's calls before TakePicture.
+CallSpan CallsBefore(const WrittenSnapshot& written);
+// Takes a picture and writes it. An error gives no bytes.
+std::string SnapshotOf(raft::StateMachine& machine);
 // Returns the bytes that `picture` writes.
 raft::Result<std::string> BytesOf(const raft::StateMachine::Picture& picture);
 

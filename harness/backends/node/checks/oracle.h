@@ -30,6 +30,7 @@ namespace harness::node_sim {
 // One instance of the workload's state machine on a node.
 struct Instance {
   raft::NodeId node = raft::kNone;
+  Release release = Release::kCurrent;
   // Makes the calls of `machine`, whose destructor may still read its memory.
   std::shared_ptr<ShortLivedArguments> caller = nullptr;
   MachinePtr machine;
@@ -70,7 +71,7 @@ class Oracle {
   Oracle(const Workload& workload, const Operations& operations, Events& events)
       : workload_(workload), operations_(operations), events_(events) {}
 
-  Instance NewInstance(raft::NodeId node);
+  Instance NewInstance(raft::NodeId node, const Environment& environment = {});
   Instance InstanceOf(raft::NodeId node, MachinePtr machine);
 
   // These call the instance and check the result. `committed` has its entry,
@@ -80,7 +81,7 @@ class Oracle {
   void Restore(Instance& instance, const raft::Snapshot& snapshot,
                bool in_pieces);
   // Records the bytes of a snapshot that may be restored later.
-  void Wrote(WrittenSnapshot written, std::string_view bytes);
+  const WrittenSnapshot& Wrote(WrittenSnapshot written, std::string_view bytes);
 
   const CommittedLog& log() const { return log_; }
   ResultLog& results() { return results_; }
@@ -92,10 +93,16 @@ class Oracle {
   const Committed* EntryAt(const raft::EntryId& place) const;
   // The membership at a position; null before the first change.
   const raft::ConfState* MembersAt(size_t position) const;
+  std::string Describe(const Committed& committed) const;
+  // How evidence names the instance.
+  std::string Name(const Instance& instance) const;
+  // The same for the one that has thrown in a call of `instance`.
+  std::string NameOfThrower(const Instance& instance) const;
 
  private:
   void NoteCall(const Instance& instance, const MachineCall& call);
   Finding Explain(const Mismatch& mismatch);
+  std::string ReferenceName() const;
   bool Append(const Instance& instance, Committed committed);
   void CheckOutcome(const Instance& instance, const Committed& known,
                     const raft::MembershipChange& change);
@@ -105,12 +112,12 @@ class Oracle {
                               const raft::Snapshot& snapshot);
   std::string ExpectedResult(Instance& instance, const Operation& query);
   void RunCheck(Instance& instance, std::string_view after);
-  std::string Describe(const Committed& committed) const;
 
   const Workload& workload_;
   const Operations& operations_;
   Events& events_;
   MachinePtr reference_;
+  bool runs_reference_ = false;  // Or a shadow. An exception leaves it set.
   CommittedLog log_;
   std::map<uint32_t, raft::Index> applied_;  // By operation, its first entry.
   std::set<raft::NodeId> started_;

@@ -1,48 +1,55 @@
 #include "harness/backends/node/checks/stored_state.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <exception>
 #include <functional>
 #include <ranges>
 #include <utility>
 
+#include "harness/backends/node/checks/environment_causes.h"
 #include "harness/backends/node/image_tally.h"
+#include "harness/backends/node/result_text.h"
 #include "raft/base/fingerprint.h"
 #include "raft/cluster/node/identity_file.h"
 
 namespace harness::node_sim {
 namespace {
 
-constexpr Finding kAppliedTwice = {
+constexpr KnownFinding kAppliedTwice = {
     .key = "applied_twice_after_restart",
     .text =
         "Cause: a command is applied twice after a restart, because the "
         "state survives without its index. Store the index in every Apply, "
         "Changed "
         "and Restore, and return it from DurableIndex"};
-constexpr Finding kIndexApart = {
+constexpr KnownFinding kIndexApart = {
     .key = "index_apart_from_data",
     .text =
         "Cause: the index is stored apart from the data, so a restart "
         "repeats or skips commands. Write both in one atomic step"};
-constexpr Finding kIndexNotDurable = {
+constexpr KnownFinding kIndexNotDurable = {
     .key = "index_not_durable",
     .text =
         "Cause: the index was reported before it was durable. FlushState "
         "must fsync the files, and the directory of a new or renamed file"};
-constexpr Finding kHalfRestored = {
+constexpr KnownFinding kHalfRestored = {
     .key = "half_finished_restore",
     .text =
         "Cause: Restore was left half-finished, but the state has the "
         "snapshot's index. Store that index last, after the data is durable"};
-constexpr Finding kReopenedDiffers = {
+constexpr KnownFinding kReopenedDiffers = {
     .key = "reopened_state_differs",
     .text =
         "Observation: the reopened state is none that it has had before. "
         "Look for a field that is not stored, a write that is not atomic, or a "
         "missing fsync"};
+constexpr KnownFinding kUpgradeDiffers = {
+    .key = "files_of_previous_release",
+    .text =
+        "Cause: the current release opens the files of the previous one to "
+        "another state. Read or convert the old format"};
 
 // The crashes inside each Restore and inside each of a node's first commands.
 constexpr size_t kThoroughCrashes = 3;
@@ -57,11 +64,14 @@ constexpr size_t kNeighbours = 32;
 
 raft::Result<Instance> StoredState::Open() {
   if (highest_ > 0) CheckImage(disk_.Backup(), {.text = "its last crash"});
+  if (environment_.Start() && highest_ > 0)
+    CheckImage(disk_.Backup(), {.text = "its upgrade", .is_upgrade = true});
   disk_.ExposeState(/*records=*/false);
-  raft::Result<MachinePtr> machine = files_.OpenState();
+  raft::Result<MachinePtr> machine = files_.OpenState(environment_.get());
   disk_.ShieldState();
   if (!machine) return std::unexpected(machine.error());
   index_ = (*machine)->DurableIndex().value_or(0);
+  in_pieces_ = (*machine)->RestoresInPieces();
   Instance instance = run_.oracle.InstanceOf(node_, *std::move(machine));
   instance.position = run_.oracle.PositionAt(index_);
   *instance.history = HistoryAt(index_);
@@ -94,6 +104,11 @@ void StoredState::CheckRefusalIsDurable(raft::Index index) {
                       node_, index);
 }
 
+std::string StoredState::Name() const {
+  return WithRelease(run_.workload, run_.events.Name(node_),
+                     environment_.get().release);
+}
+
 Random StoredState::RandomForCall() const {
   raft::Fingerprint seed(run_.settings.setup.jitter_seed);
   seed.Add(node_);
@@ -110,8 +125,12 @@ raft::Result<std::string> StoredState::Write(const MachineCall& call,
   if (call.restored != nullptr) {
     restores_[index] = {.call = call, .from = from};
     run_.events.Reach(invariants::Milestone::kStateOnDiskRestored);
-    return Perform(perform, fmt::format("Restore at index {}", index),
-                   kThoroughCrashes);
+    return Perform(
+        perform,
+        fmt::format("{} at index {}",
+                    call.in_pieces && in_pieces_ ? "RestoreFrom" : "Restore",
+                    index),
+        kThoroughCrashes);
   }
   const bool is_command = !run_.oracle.log()[call.position - 1].change;
   size_t crashes = RandomForCall().Below(8 + call.position) == 0 ? 1 : 0;
@@ -206,7 +225,7 @@ void StoredState::CheckImage(SimFileSystem image, const Crash& crash) {
   if (run_.events.violated()) return;
   if (run_.workload.real_folders)
     return CheckFolder(files_.ImageAfterKill(), crash);
-  CheckOpened(files_.OpenCopy(std::move(image)), crash);
+  CheckOpened(files_.OpenCopy(std::move(image), environment_.Copy()), crash);
 }
 
 void StoredState::CheckFolder(const std::optional<FolderImage>& image,
@@ -214,7 +233,7 @@ void StoredState::CheckFolder(const std::optional<FolderImage>& image,
   if (run_.events.violated()) return;
   CountImage(/*discarded=*/!image);
   if (!image) return;
-  CheckOpened(files_.OpenImage(*image), crash);
+  CheckOpened(files_.OpenImage(*image, environment_.Copy()), crash);
   if (const auto& found = run_.events.violation())
     KeepFailingImage(found->key, *image);
 }
@@ -224,7 +243,7 @@ void StoredState::CheckOpened(const raft::Result<MachinePtr>& machine,
   if (!machine) {
     run_.events.Violate(kNoMachineFailure, "open_error",
                         "after {}, {} cannot open its state: {}", crash.text,
-                        run_.events.Name(node_), machine.error().Text());
+                        Name(), machine.error().Text());
     return;
   }
   const raft::Index index = (*machine)->DurableIndex().value_or(0);
@@ -242,14 +261,29 @@ void StoredState::CheckOpened(const raft::Result<MachinePtr>& machine,
   }
 }
 
-void StoredState::CheckData(raft::StateMachine& machine, raft::Index index,
+void StoredState::CheckData(TestedMachine& machine, raft::Index index,
                             const Crash& crash) {
   const bool has_index = machine.DurableIndex().has_value();
-  const std::string actual = Observe(machine);
-  const std::string expected = ExpectedAt(index);
+  const Results actual = Observe(machine);
+  const Results expected = ExpectedAt(index);
   // The oracle reports a state machine that is not deterministic.
   if (actual == expected || expected != ExpectedAt(index)) return;
+  const auto [one, other] = std::ranges::mismatch(actual, expected);
+  const auto& [operation, result] = *one;
+  const ResultTexts texts =
+      Contrast(run_.workload, operation, result, other->second);
+  const std::string evidence = fmt::format(
+      "it returns {} instead of {}{}", texts.actual, texts.expected,
+      operation == nullptr ? ""
+                           : " for " + run_.operations.Describe(*operation));
   const CommittedLog& log = run_.oracle.log();
+  const auto observe = [this](TestedMachine& other_machine) {
+    return fmt::format(
+        "{}", fmt::join(std::views::values(Observe(other_machine)), "\n"));
+  };
+  if (const auto cause = DiagnoseEnvironment(
+          run_.workload, log, HistoryAt(index), machine.release(), observe))
+    return Report(crash, index, evidence, *cause);
   const size_t position = run_.oracle.PositionAt(index);
   const bool is_restore = restores_.contains(index) && !crash.is_clean;
   const size_t first =
@@ -264,24 +298,18 @@ void StoredState::CheckData(raft::StateMachine& machine, raft::Index index,
                   fmt::format("its data is that of index {}", other),
                   lags ? kAppliedTwice : kIndexApart);
   }
-  const auto differs = std::ranges::mismatch(actual, expected).in1;
-  const size_t line = std::string_view(actual.begin(), differs).rfind('\n') + 1;
-  const auto show = [line](const std::string& text) {
-    return Excerpt(text.substr(line, text.find('\n', line) - line));
-  };
-  Report(
-      crash, index,
-      fmt::format("it returns {} instead of {}", show(actual), show(expected)),
-      is_restore && index == highest_ ? kHalfRestored : kReopenedDiffers);
+  Report(crash, index, evidence,
+         is_restore && index == highest_ ? kHalfRestored : kReopenedDiffers);
 }
 
 void StoredState::Report(const Crash& crash, raft::Index index,
-                         std::string_view evidence, const Finding& finding) {
+                         std::string_view evidence, const Finding& of_crash) {
+  const Finding finding =
+      crash.is_upgrade ? Finding(kUpgradeDiffers) : of_crash;
   run_.events.Violate(kReplicasMatchReference, finding.key,
                       "after {}, the state of {} is at index {}, but {}. "
                       "{}",
-                      crash.text, run_.events.Name(node_), index, evidence,
-                      finding.text);
+                      crash.text, Name(), index, evidence, finding.text);
 }
 
 // The Restore is repeated, so that its own bugs are not blamed on a crash.
@@ -301,34 +329,38 @@ MachineHistory StoredState::HistoryAt(raft::Index index) const {
   return calls;
 }
 
-std::string StoredState::Observe(raft::StateMachine& machine) const {
+StoredState::Results StoredState::Observe(TestedMachine& machine) const {
   const Workload& workload = run_.workload;
-  std::string seen;
-  try {
-    for (uint64_t i = 1; workload.query != nullptr && i <= kProbeQueries; ++i) {
-      Draw draw(run_.settings.setup.jitter_seed + i, 1, i);
-      seen += machine.Query(workload.query(draw)) + '\n';
-    }
-    if (workload.check != nullptr) {
-      seen += workload.check(machine) ? "check holds\n" : "check fails\n";
-    }
-    raft::Index index = highest_;
-    for (const Committed& committed : std::views::reverse(run_.oracle.log())) {
-      if (committed.change) continue;
-      raft::Entry entry = committed.entry;
-      entry.index = ++index;
-      seen += machine.Apply(entry).value_or("an error") + '\n';
-      if (index == highest_ + kProbeCommands) break;
-    }
-  } catch (const std::exception&) {
-    seen += "an exception";
+  Results seen;
+  for (uint64_t i = 1; workload.query != nullptr && i <= kProbeQueries; ++i) {
+    const Operation& query = run_.operations.Probe(i);
+    seen.emplace_back(&query,
+                      ResultOf([&] { return machine.Query(query.bytes); }));
+  }
+  if (workload.check != nullptr &&
+      environment_.get().release == Release::kCurrent) {
+    seen.emplace_back(nullptr, ResultOf([&] {
+                        return machine.Check(workload) ? "check holds"
+                                                       : "check fails";
+                      }));
+  }
+  raft::Index index = highest_;
+  for (const Committed& committed : std::views::reverse(run_.oracle.log())) {
+    if (committed.change) continue;
+    raft::Entry entry = committed.entry;
+    entry.index = ++index;
+    seen.emplace_back(committed.operation, ResultOf([&] {
+                        return machine.Apply(entry).value_or("an error");
+                      }));
+    if (index == highest_ + kProbeCommands) break;
   }
   return seen;
 }
 
-std::string StoredState::ExpectedAt(raft::Index index) const {
-  return ObserveAfter(run_.workload, run_.oracle.log(), HistoryAt(index),
-                      std::bind_front(&StoredState::Observe, this));
+StoredState::Results StoredState::ExpectedAt(raft::Index index) const {
+  const MachinePtr machine = NewMachine(run_.workload);
+  RepeatCalls(run_.oracle.log(), *machine, HistoryAt(index));
+  return Observe(*machine);
 }
 
 }  // namespace harness::node_sim
