@@ -23,6 +23,7 @@
 #include "harness/node_sim/test_search.h"
 #include "harness/run/commands.h"
 #include "harness/run/random_run.h"
+#include "harness/trace/replay_death.h"
 #include "harness/trace/successor.h"
 #include "harness/trace/verdict/record_json_command.h"
 #include "harness/view/view_command.h"
@@ -113,7 +114,8 @@ int SimulationMainWith(AddCommand further, const Workload& workload, int argc,
     AddExploreCommand(app, exit_code, nodes, TraceOfRandomRun);
     if (further != nullptr) further(app, exit_code, nodes);
     for (CLI::App* const search : app.get_subcommands(nullptr)) {
-      if (search->get_name() != "run") MinimizeCrashOf(*search, open, successor);
+      if (search->get_name() != "run")
+        MinimizeCrashOf(*search, open, successor);
     }
   };
   return BackendMain(

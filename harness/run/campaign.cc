@@ -9,7 +9,7 @@
 
 #include "harness/run/calls_engine.h"
 #include "harness/run/run.h"
-#include "harness/run/succession.h"
+#include "harness/trace/replay_death.h"
 #include "harness/trace/successor.h"
 #include "harness/trace/trace.h"
 #include "harness/trace/watchdog.h"

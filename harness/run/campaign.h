@@ -115,6 +115,16 @@ struct CampaignResult {
   uint64_t seeds_of_calls = 0;
 };
 
+// The parent of each run in progress, by seed. It is null for a fresh draw.
+using RunningRecipes = std::map<uint64_t, std::shared_ptr<const RunRecipe>>;
+
+// For a Successor: the violations, the counts of runs and actions, and the
+// recipes.
+std::string PackProgress(const CampaignResult& result,
+                         const RunningRecipes& parents);
+void UnpackProgress(std::string_view bytes, CampaignResult& result,
+                    RunningRecipes& parents);
+
 // Runs until a limit is reached. `on_fallen` and `on_progress` (at most twice a
 // second) are called one at a time, from any of the threads.
 raft::Result<CampaignResult> RunCampaign(

@@ -1,8 +1,9 @@
-#include "harness/run/succession.h"
-
+// What a search that has crashed passes to its Successor.
 #include <tuple>
 
 #include "harness/action/crash/arguments.h"
+#include "harness/run/campaign.h"
+#include "harness/run/guide/recipe.h"
 
 namespace harness {
 namespace {

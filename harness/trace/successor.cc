@@ -17,8 +17,6 @@
 
 #include "harness/action/crash/arguments.h"
 #include "harness/action/crash/processes.h"
-#include "harness/trace/replay.h"
-#include "harness/trace/watchdog.h"
 
 namespace harness {
 namespace {
@@ -125,29 +123,6 @@ void Successor::HandOver(const Trace& trace) {
     std::signal(signal, [](int number) { kill(successor_pid, number); });
   const int status = WaitForSuccessor();
   _exit(WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status));
-}
-
-invariants::Violation ReplayDeath(Trace& trace,
-                                  std::shared_ptr<Backend> backend) {
-  Watchdog watchdog({.advice = ""});
-  watchdog.Watch("the replay of that run", "the command above",
-                 DefaultWatchdogSeconds(trace.actions.size()));
-  Trace replayed = trace;
-  replayed.backend = std::move(backend);
-  Complete(replayed);
-  const std::optional<raft::Error> error = replayed.backend->error();
-  std::exchange(replayed.backend, nullptr)->ClearError();
-  if (error || !replayed.violation) {
-    return {"no_panic",
-            error ? fmt::format("the process crashed or hung, and its run "
-                                "cannot be replayed: {}",
-                                error->Text())
-                  : "the process crashed or hung, but a replay of its last "
-                    "run in a new process did not",
-            "crash: not reproducible"};
-  }
-  trace = std::move(replayed);
-  return *trace.violation;
 }
 
 }  // namespace harness

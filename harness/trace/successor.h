@@ -2,7 +2,6 @@
 #pragma once
 
 #include <functional>
-#include <memory>
 #include <optional>
 #include <string>
 
@@ -42,10 +41,5 @@ class Successor {
   std::optional<Death> death_;
   int socket_ = -1;
 };
-
-// Replays the trace of a death on `backend`, which completes it. Returns its
-// violation. If the replay passes, that says so, and the trace has none.
-invariants::Violation ReplayDeath(Trace& trace,
-                                  std::shared_ptr<Backend> backend);
 
 }  // namespace harness

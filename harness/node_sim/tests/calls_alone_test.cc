@@ -227,11 +227,10 @@ TEST(CallsAlone, EachEngineMakesTheSameRunsByItself) {
 
 TEST(CallsAlone, TheyKeepTheirShareOfALongSearch) {
   const auto calls = [](uint64_t seed, uint64_t runs) {
-    return Simulate(Queue(QueueBug::kNone),
-                    InTempDir({.seed = seed,
-                               .runs = runs,
-                               .steps = 1,
-                               .set = {"nodes=1"}}))
+    return Simulate(Queue(QueueBug::kNone), InTempDir({.seed = seed,
+                                                       .runs = runs,
+                                                       .steps = 1,
+                                                       .set = {"nodes=1"}}))
         .calls;
   };
   const uint64_t late = calls(257, 64);
@@ -242,7 +241,8 @@ TEST(CallsAlone, TheyKeepTheirShareOfALongSearch) {
 TEST(CallsAlone, TheyCannotFollowASettingOrARecipe) {
   const Workload workload = Queue(QueueBug::kNone);
   EXPECT_THAT(
-      Simulate(workload, {.runs = 1, .set = {"nodes=3"}, .only = "calls"}).error,
+      Simulate(workload, {.runs = 1, .set = {"nodes=3"}, .only = "calls"})
+          .error,
       HasSubstr("nodes=3 cannot take effect"));
   EXPECT_THAT(
       Simulate(workload, {.vary = "random:1 drive=5", .only = "calls"}).error,

@@ -7,8 +7,8 @@
 
 #include <array>
 #include <csignal>
-#include <cstdlib>
 #include <cstdint>
+#include <cstdlib>
 #include <functional>
 #include <memory>
 #include <ranges>
