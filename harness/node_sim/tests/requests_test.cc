@@ -94,9 +94,10 @@ Workload Itemizing(const Inspector& inspect, const std::string& prefix = "") {
   return {.make = [inspect] { return std::make_unique<Items>(inspect); },
           .command = draws("new"),
           .query = draws("ask"),
-          .change_context = [prefix](const raft::ConfChangeV2& change, Draw&) {
-            return fmt::format("{}at {}", prefix, change.changes.size());
-          }};
+          .change_context =
+              [prefix](const raft::ConfChangeV2& change, Draw&) {
+                return fmt::format("{}at {}", prefix, change.changes.size());
+              }};
 }
 
 SimulationOptions Briefly(SimulationOptions options) {
@@ -209,19 +210,24 @@ Workload UsingItems(uint64_t uses_max) {
               }};
 }
 
+// In a cluster, responses can overtake each other. Calls alone cannot repeat
+// that with new draws, and so keep the bytes.
 TEST(Requests, ThoseThatFollowAResultShrinkAndReplay) {
   for (const std::string only : {"calls", "clusters"}) {
-    for (uint64_t seed = 1; seed < 4000; seed += 1000) {
+    int minimal = 0;
+    for (uint64_t seed = 1; seed < 12'000; seed += 1000) {
+      Workload workload = UsingItems(2);
+      if (seed > 6000) workload.query = [](Draw&) { return "most"; };
       const SimulationResult found = Simulate(
-          UsingItems(2),
-          {.seed = seed, .out = testing::TempDir(), .only = only});
+          workload, {.seed = seed, .out = testing::TempDir(), .only = only});
       EXPECT_EQ(found.invariant, "workload_check");
-      EXPECT_EQ(found.trace_actions, 4U) << found.explanation;
-      Workload changed = UsingItems(2);
-      changed.command = [](Draw&) { return "new"; };
-      EXPECT_EQ(ReplayTrace(changed, found.trace_path).evidence,
+      EXPECT_LE(found.trace_actions, 25U) << found.explanation;
+      if (found.trace_actions == 4) ++minimal;
+      workload.command = [](Draw&) { return "new"; };
+      EXPECT_EQ(ReplayTrace(workload, found.trace_path).evidence,
                 found.evidence);
     }
+    EXPECT_GE(minimal, only == "calls" ? 12 : 6);
   }
 }
 

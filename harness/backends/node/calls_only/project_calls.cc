@@ -100,19 +100,12 @@ class Projection {
  private:
   static constexpr uint64_t kInitialMembersMax = 9;
 
-  // True if no request has followed its result, and a later one of its client
-  // has looked for a result before that came.
+  // A response that no generator has seen must not replace the last result.
+  // A model needs all responses.
   bool IsUnseen(const Operation& operation) const {
-    bool is_skipped = false;
-    for (const Operation& later : run_.operations.all()) {
-      if (later.follows == &operation) return false;
-      is_skipped |= later.number > operation.number &&
-                    later.client() == operation.client() &&
-                    later.name.ends_with(kAfterAResult) &&
-                    (later.follows == nullptr ||
-                     later.follows->number < operation.number);
-    }
-    return is_skipped;
+    if (run_.workload.model.model != nullptr) return operation.returned_at == 0;
+    return std::ranges::count(run_.operations.all(), &operation,
+                              &Operation::follows) == 0;
   }
 
   // Unless it is redrawn, the request keeps its bytes when earlier ones are
