@@ -100,8 +100,10 @@ Workload Itemizing(const Inspector& inspect, const std::string& prefix = "") {
               }};
 }
 
-SimulationOptions Briefly(SimulationOptions options) {
-  options.minimize_seconds = 0.5;
+// A limit that ends the minimizer at once, where its replays would be slow.
+constexpr double kAtOnce = 1e-9;
+
+SimulationOptions InTempDir(SimulationOptions options) {
   options.out = testing::TempDir();
   return options;
 }
@@ -110,8 +112,11 @@ TEST(Requests, TheTraceOfACrashOutlivesItsGenerators) {
   for (const std::string only : {"calls", "clusters"}) {
     for (const std::string fatal : {"new 3", "ask 3", "at 1"}) {
       SCOPED_TRACE(fatal + " in " + only);
-      const SimulationResult found = Simulate(
-          Itemizing(CrashAt(fatal)), Briefly({.isolate = true, .only = only}));
+      const SimulationResult found =
+          Simulate(Itemizing(CrashAt(fatal)),
+                   InTempDir({.minimize_seconds = only == "calls" ? 0 : kAtOnce,
+                              .isolate = true,
+                              .only = only}));
       ASSERT_EQ(found.invariant, "no_panic");
       EXPECT_EQ(ReplayTrace(Itemizing(CrashAt(fatal), "v2 "), found.trace_path)
                     .invariant,
@@ -122,7 +127,7 @@ TEST(Requests, TheTraceOfACrashOutlivesItsGenerators) {
 
 TEST(Requests, AReplayDrawsNothingUnlessTheTraceIsStale) {
   const SimulationResult found =
-      Simulate(Itemizing(CrashAt("new 3")), Briefly({.isolate = true}));
+      Simulate(Itemizing(CrashAt("new 3")), InTempDir({.isolate = true}));
   EXPECT_THAT(found.explanation, HasSubstr("1. apply \"new 3\""));
   Workload fixed = Itemizing(Ignore);
   fixed.command = [](Draw&) -> std::string { std::abort(); };
@@ -150,7 +155,7 @@ TEST(Requests, TheTraceOfAFailedStartIsNotStaleAfterTheFix) {
   fixed.change_context = nullptr;
   Workload broken = fixed;
   broken.make = []() -> std::unique_ptr<raft::StateMachine> { std::abort(); };
-  const SimulationResult found = Simulate(broken, Briefly({.isolate = true}));
+  const SimulationResult found = Simulate(broken, InTempDir({.isolate = true}));
   EXPECT_EQ(found.invariant, "no_panic");
   EXPECT_TRUE(ReplayTrace(fixed, found.trace_path));
 }
@@ -158,7 +163,7 @@ TEST(Requests, TheTraceOfAFailedStartIsNotStaleAfterTheFix) {
 // Prints the result of a search that is not isolated, and exits with 7.
 [[noreturn]] void SearchAndExit(const Inspector& bug,
                                 const SimulationOptions& options) {
-  const SimulationResult found = Simulate(Itemizing(bug), Briefly(options));
+  const SimulationResult found = Simulate(Itemizing(bug), InTempDir(options));
   const SimulationResult replayed =
       ReplayTrace(Itemizing(bug, "v2 "), found.trace_path);
   fmt::print(stderr, "RESULT {} in {} actions, replayed: {}\n", found.invariant,
@@ -170,7 +175,8 @@ TEST(RequestsDeathTest, ACrashAnExitAndAHangBecomeShortViolations) {
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   EXPECT_EXIT(SearchAndExit(CrashAt("new 3"), {}), testing::ExitedWithCode(7),
               "RESULT no_panic in 1 actions, replayed: no_panic");
-  EXPECT_EXIT(SearchAndExit(CrashAt("new 3"), {.only = "clusters"}),
+  EXPECT_EXIT(SearchAndExit(CrashAt("new 3"),
+                            {.minimize_seconds = kAtOnce, .only = "clusters"}),
               testing::ExitedWithCode(7), "RESULT no_panic.*: no_panic");
   const auto exits = [](std::string_view request) {
     if (request == "ask 3") std::exit(0);  // NOLINT(concurrency-mt-unsafe)
@@ -180,7 +186,8 @@ TEST(RequestsDeathTest, ACrashAnExitAndAHangBecomeShortViolations) {
   const auto hangs = [](std::string_view request) {
     while (request == "new 3") pause();
   };
-  EXPECT_EXIT(SearchAndExit(hangs, {.watchdog_seconds = 0.2}),
+  EXPECT_EXIT(SearchAndExit(hangs, {.minimize_seconds = kAtOnce,
+                                    .watchdog_seconds = 0.2}),
               testing::ExitedWithCode(7), "RESULT no_hang.*: no_hang");
 }
 
