@@ -29,8 +29,8 @@ invariants::Violation ReplayDeath(Trace& trace,
                     "run in a new process did not",
             "crash: not reproducible"};
   }
-  trace = std::move(replayed);
-  return *trace.violation;
+  trace = replayed;
+  return *replayed.violation;
 }
 
 }  // namespace harness

@@ -38,7 +38,7 @@ class Items final : public raft::StateMachine {
     const std::string command(entry.data.view());
     inspect_(command);
     if (!command.starts_with("use ")) {
-      const std::string id = fmt::format("item{}", 7919 * (uses_.size() + 1));
+      std::string id = fmt::format("item{}", 7919 * (uses_.size() + 1));
       uses_[id] = 0;
       return id;
     }
@@ -111,7 +111,7 @@ SimulationOptions InTempDir(SimulationOptions options) {
 TEST(Requests, TheTraceOfACrashOutlivesItsGenerators) {
   for (const std::string only : {"calls", "clusters"}) {
     for (const std::string fatal : {"new 3", "ask 3", "at 1"}) {
-      SCOPED_TRACE(fatal + " in " + only);
+      SCOPED_TRACE(fmt::format("{} in {}", fatal, only));
       const SimulationResult found =
           Simulate(Itemizing(CrashAt(fatal)),
                    InTempDir({.minimize_seconds = only == "calls" ? 0 : kAtOnce,
@@ -135,9 +135,11 @@ TEST(Requests, AReplayDrawsNothingUnlessTheTraceIsStale) {
 
   // As up to release 0.8.0.
   Trace older = ReadTrace(found.trace_path).value();
-  std::erase_if(older.subject->inputs, [](const std::string& input) {
+  Cluster cluster = ClusterOf(older);
+  std::erase_if(cluster.settings.inputs, [](const std::string& input) {
     return input.starts_with("command");
   });
+  SetCluster(older, cluster);
   ASSERT_TRUE(WriteTrace(found.trace_path, older));
   const Workload changed = Itemizing(CrashAt("new 3"), "v2 ");
   EXPECT_THAT(ReplayTrace(changed, found.trace_path).error,
@@ -243,7 +245,7 @@ TEST(Requests, AGeneratorSeesOnlyItsOwnClientsLastResponse) {
     uint64_t seen = 0;
     Workload workload = UsingItems(UINT64_MAX);
     workload.command = [&seen](Draw& draw) {
-      const std::string own = fmt::format("new {}", draw.client());
+      std::string own = fmt::format("new {}", draw.client());
       if (draw.last_request().empty()) {
         EXPECT_EQ(draw.last_result(), "");
       } else {
