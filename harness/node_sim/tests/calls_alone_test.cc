@@ -252,8 +252,11 @@ TEST(CallsAlone, TheyCannotFollowASettingOrARecipe) {
 TEST(CallsAlone, AClustersFailureIsReducedToItsCalls) {
   for (const QueueBug bug : {QueueBug::kForgetsCounter, QueueBug::kForgetsReply,
                              QueueBug::kKeepsCachedReply}) {
-    const SimulationResult found =
-        Simulate(Queue(bug), InTempDir({.runs = 2000, .only = "clusters"}));
+    const SimulationResult found = Simulate(
+        Queue(bug),
+        InTempDir({.runs = 2000,
+                   .set = {"snapshot_every=1", "log_kept=0", "log_kept_max=0"},
+                   .only = "clusters"}));
     EXPECT_GT(found.runs, 0U);
     EXPECT_LE(found.trace_actions, 10U) << found.explanation;
     EXPECT_EQ(ReplayTrace(Queue(bug), found.trace_path).evidence,
