@@ -38,7 +38,7 @@ class Items final : public raft::StateMachine {
     const std::string command(entry.data.view());
     inspect_(command);
     if (!command.starts_with("use ")) {
-      const std::string id = fmt::format("item{}", 7919 * (uses_.size() + 1));
+      std::string id = fmt::format("item{}", 7919 * (uses_.size() + 1));
       uses_[id] = 0;
       return id;
     }
@@ -94,13 +94,16 @@ Workload Itemizing(const Inspector& inspect, const std::string& prefix = "") {
   return {.make = [inspect] { return std::make_unique<Items>(inspect); },
           .command = draws("new"),
           .query = draws("ask"),
-          .change_context = [prefix](const raft::ConfChangeV2& change, Draw&) {
-            return fmt::format("{}at {}", prefix, change.changes.size());
-          }};
+          .change_context =
+              [prefix](const raft::ConfChangeV2& change, Draw&) {
+                return fmt::format("{}at {}", prefix, change.changes.size());
+              }};
 }
 
-SimulationOptions Briefly(SimulationOptions options) {
-  options.minimize_seconds = 0.5;
+// A limit that ends the minimizer at once, where its replays would be slow.
+constexpr double kAtOnce = 1e-9;
+
+SimulationOptions InTempDir(SimulationOptions options) {
   options.out = testing::TempDir();
   return options;
 }
@@ -108,9 +111,12 @@ SimulationOptions Briefly(SimulationOptions options) {
 TEST(Requests, TheTraceOfACrashOutlivesItsGenerators) {
   for (const std::string only : {"calls", "clusters"}) {
     for (const std::string fatal : {"new 3", "ask 3", "at 1"}) {
-      SCOPED_TRACE(fatal + " in " + only);
-      const SimulationResult found = Simulate(
-          Itemizing(CrashAt(fatal)), Briefly({.isolate = true, .only = only}));
+      SCOPED_TRACE(fmt::format("{} in {}", fatal, only));
+      const SimulationResult found =
+          Simulate(Itemizing(CrashAt(fatal)),
+                   InTempDir({.minimize_seconds = only == "calls" ? 0 : kAtOnce,
+                              .isolate = true,
+                              .only = only}));
       ASSERT_EQ(found.invariant, "no_panic");
       EXPECT_EQ(ReplayTrace(Itemizing(CrashAt(fatal), "v2 "), found.trace_path)
                     .invariant,
@@ -121,7 +127,7 @@ TEST(Requests, TheTraceOfACrashOutlivesItsGenerators) {
 
 TEST(Requests, AReplayDrawsNothingUnlessTheTraceIsStale) {
   const SimulationResult found =
-      Simulate(Itemizing(CrashAt("new 3")), Briefly({.isolate = true}));
+      Simulate(Itemizing(CrashAt("new 3")), InTempDir({.isolate = true}));
   EXPECT_THAT(found.explanation, HasSubstr("1. apply \"new 3\""));
   Workload fixed = Itemizing(Ignore);
   fixed.command = [](Draw&) -> std::string { std::abort(); };
@@ -129,9 +135,11 @@ TEST(Requests, AReplayDrawsNothingUnlessTheTraceIsStale) {
 
   // As up to release 0.8.0.
   Trace older = ReadTrace(found.trace_path).value();
-  std::erase_if(older.subject->inputs, [](const std::string& input) {
+  Cluster cluster = ClusterOf(older);
+  std::erase_if(cluster.settings.inputs, [](const std::string& input) {
     return input.starts_with("command");
   });
+  SetCluster(older, cluster);
   ASSERT_TRUE(WriteTrace(found.trace_path, older));
   const Workload changed = Itemizing(CrashAt("new 3"), "v2 ");
   EXPECT_THAT(ReplayTrace(changed, found.trace_path).error,
@@ -149,7 +157,7 @@ TEST(Requests, TheTraceOfAFailedStartIsNotStaleAfterTheFix) {
   fixed.change_context = nullptr;
   Workload broken = fixed;
   broken.make = []() -> std::unique_ptr<raft::StateMachine> { std::abort(); };
-  const SimulationResult found = Simulate(broken, Briefly({.isolate = true}));
+  const SimulationResult found = Simulate(broken, InTempDir({.isolate = true}));
   EXPECT_EQ(found.invariant, "no_panic");
   EXPECT_TRUE(ReplayTrace(fixed, found.trace_path));
 }
@@ -157,7 +165,7 @@ TEST(Requests, TheTraceOfAFailedStartIsNotStaleAfterTheFix) {
 // Prints the result of a search that is not isolated, and exits with 7.
 [[noreturn]] void SearchAndExit(const Inspector& bug,
                                 const SimulationOptions& options) {
-  const SimulationResult found = Simulate(Itemizing(bug), Briefly(options));
+  const SimulationResult found = Simulate(Itemizing(bug), InTempDir(options));
   const SimulationResult replayed =
       ReplayTrace(Itemizing(bug, "v2 "), found.trace_path);
   fmt::print(stderr, "RESULT {} in {} actions, replayed: {}\n", found.invariant,
@@ -169,7 +177,8 @@ TEST(RequestsDeathTest, ACrashAnExitAndAHangBecomeShortViolations) {
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   EXPECT_EXIT(SearchAndExit(CrashAt("new 3"), {}), testing::ExitedWithCode(7),
               "RESULT no_panic in 1 actions, replayed: no_panic");
-  EXPECT_EXIT(SearchAndExit(CrashAt("new 3"), {.only = "clusters"}),
+  EXPECT_EXIT(SearchAndExit(CrashAt("new 3"),
+                            {.minimize_seconds = kAtOnce, .only = "clusters"}),
               testing::ExitedWithCode(7), "RESULT no_panic.*: no_panic");
   const auto exits = [](std::string_view request) {
     if (request == "ask 3") std::exit(0);  // NOLINT(concurrency-mt-unsafe)
@@ -179,7 +188,8 @@ TEST(RequestsDeathTest, ACrashAnExitAndAHangBecomeShortViolations) {
   const auto hangs = [](std::string_view request) {
     while (request == "new 3") pause();
   };
-  EXPECT_EXIT(SearchAndExit(hangs, {.watchdog_seconds = 0.2}),
+  EXPECT_EXIT(SearchAndExit(hangs, {.minimize_seconds = kAtOnce,
+                                    .watchdog_seconds = 0.2}),
               testing::ExitedWithCode(7), "RESULT no_hang.*: no_hang");
 }
 
@@ -209,19 +219,24 @@ Workload UsingItems(uint64_t uses_max) {
               }};
 }
 
+// In a cluster, responses can overtake each other. Calls alone cannot repeat
+// that with new draws, and so keep the bytes.
 TEST(Requests, ThoseThatFollowAResultShrinkAndReplay) {
   for (const std::string only : {"calls", "clusters"}) {
-    for (uint64_t seed = 1; seed < 4000; seed += 1000) {
+    int minimal = 0;
+    for (uint64_t seed = 1; seed < 12'000; seed += 1000) {
+      Workload workload = UsingItems(2);
+      if (seed > 6000) workload.query = [](Draw&) { return "most"; };
       const SimulationResult found = Simulate(
-          UsingItems(2),
-          {.seed = seed, .out = testing::TempDir(), .only = only});
+          workload, {.seed = seed, .out = testing::TempDir(), .only = only});
       EXPECT_EQ(found.invariant, "workload_check");
-      EXPECT_EQ(found.trace_actions, 4U) << found.explanation;
-      Workload changed = UsingItems(2);
-      changed.command = [](Draw&) { return "new"; };
-      EXPECT_EQ(ReplayTrace(changed, found.trace_path).evidence,
+      EXPECT_LE(found.trace_actions, 25U) << found.explanation;
+      if (found.trace_actions == 4) ++minimal;
+      workload.command = [](Draw&) { return "new"; };
+      EXPECT_EQ(ReplayTrace(workload, found.trace_path).evidence,
                 found.evidence);
     }
+    EXPECT_GE(minimal, only == "calls" ? 12 : 6);
   }
 }
 
@@ -230,7 +245,7 @@ TEST(Requests, AGeneratorSeesOnlyItsOwnClientsLastResponse) {
     uint64_t seen = 0;
     Workload workload = UsingItems(UINT64_MAX);
     workload.command = [&seen](Draw& draw) {
-      const std::string own = fmt::format("new {}", draw.client());
+      std::string own = fmt::format("new {}", draw.client());
       if (draw.last_request().empty()) {
         EXPECT_EQ(draw.last_result(), "");
       } else {
