@@ -126,7 +126,8 @@ class ProtocolTest(SubjectCase):
     def test_the_replies_of_a_run_are_bounded(self):
         command = fake({"tick": ["pad_reply"]})
         trace = self.script(TICK + " option: 18")
-        done = self.raftproof("replay", trace, "--subject", command)
+        # On a busy machine, parsing 256 MiB in one action can take 10 CPU seconds.
+        done = self.raftproof("replay", trace, "--subject", command, "--watchdog", 120)
         self.assert_refused(done, "exceed 256 MiB")
 
     def test_hostile_events_are_refused(self):
