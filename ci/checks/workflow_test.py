@@ -38,7 +38,7 @@ COUNTED = """#include <cstring>
 int main(int, char** words) {
   if (!words[1]) return 1;
   if (!strcmp(words[1], "explain")) {
-    std::cout << R"({"strategies": [{"name": "calm"}], "program": {}})";
+    std::cout << R"({"strategies": [{"name": "calm"}], "program": {"options": {}}})";
   }
 }
 """
