@@ -257,8 +257,8 @@ TEST(Diagnosis, AFieldThatIsNotSavedIsNotTheFaultOfRestore) {
   for (const Bugs bugs : {Bugs{.omits_total = true},
                           Bugs{.omits_total = true, .skips_total = true},
                           Bugs{.omits_total = true,
-                          .skips_total = true,
-                          .reverses_items = true}}) {
+                               .skips_total = true,
+                               .reverses_items = true}}) {
     EXPECT_TRUE(AfterRestore(bugs, "total", "incomplete_snapshot",
                              "Cause: state is missing from the snapshot"));
   }

@@ -39,7 +39,7 @@ TEST_F(Digests, AStoppedNodeKeepsItsCountsAndTheDifference) {
   Diverge();
   cluster_.Tick(12 * kElection);
   const uint64_t compared = cluster_.At(1).divergence.digests_compared;
-  cluster_.node(1).Stop();
+  ASSERT_TRUE(cluster_.node(1).Stop().has_value());
   EXPECT_TRUE(cluster_.At(1).stopped);
   EXPECT_EQ(cluster_.At(1).divergence.digests_compared, compared);
   EXPECT_EQ(cluster_.At(1).divergence.peers, Ids({3}));
