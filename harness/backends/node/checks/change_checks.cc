@@ -77,11 +77,14 @@ bool ChangeChecks::HasUnreadyPeer(const raft::Raft& core,
                                   uint64_t ticks) const {
   return std::ranges::any_of(
       core.tracker().progress(), [&](const auto& member) {
+        const bool lags = member.progress.match < core.log().committed();
+        // A demoted leader is not promoted while its own disk lags.
+        if (member.id == node_)
+          return lags && !core.tracker().voters().Contains(node_);
         const auto peer = peers_.find(member.id);
-        return member.id != node_ &&
-               (peer == peers_.end() || peer->second.term != core.term() ||
-                ticks_ - peer->second.heartbeat_tick >= ticks ||
-                member.progress.match < core.log().committed());
+        return lags || peer == peers_.end() ||
+               peer->second.term != core.term() ||
+               ticks_ - peer->second.heartbeat_tick >= ticks;
       });
 }
 
