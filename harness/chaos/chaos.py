@@ -122,15 +122,13 @@ def parse(arguments=None):
         parser.error("--pace must be greater than 0")
     if options.seed is None:
         options.seed = random.SystemRandom().randrange(10**6)
-    try:
-        options.faults = fault_names(
-            options.faults,
-            *(server_flags.FAULT_TABLES if options.server is not None else ()))
-    except argparse.ArgumentTypeError as error:
-        parser.error(f"argument --faults: {error}")
     server_flags.check(parser, options)
     if options.server is not None:
         return options
+    try:
+        options.faults = fault_names(options.faults)
+    except argparse.ArgumentTypeError as error:
+        parser.error(f"argument --faults: {error}")
     options.seconds = options.seconds or 60
     options.round_seconds = min(options.round_seconds or 60, options.seconds)
     if options.record and options.subject != "kv_server":

@@ -11,6 +11,7 @@ import time
 
 from harness.chaos.supervised import testing
 from harness.chaos.supervised.description import SHIPPED
+from harness.chaos.supervised.faults import FAULTS
 from harness.chaos.supervised.testing import KV_SERVER
 
 SHORT = ("--trial", "4s", "--clients", 2)
@@ -76,6 +77,12 @@ class VerdictTest(testing.ServerCase):
             healed = float(re.search(r"([\d.]+) s  nemesis  end of", output)[1])
             done = float(re.search(r"write x = 1 at node 1: acknowledged at ([\d.]+)", output)[1])
             self.assertLess(healed, done)
+
+    def test_a_description_excludes_faults_unless_the_command_names_them(self):
+        excluding = KV_SERVER + f"EXCLUDED_FAULTS = {sorted(FAULTS.keys() - {'kill'})}"
+        for flags, kind in ((), "kill"), (("--faults", "pause"), "pause"):
+            output = self.described(0, excluding, *SHORT, *flags)
+            self.assertIn(f"faults that took effect: {kind}\n", output)
 
     def test_erased_data_is_a_lost_write(self):
         fault = {"at": 0, "kind": "wipe", "nodes": [1], "seconds": 0, "waits_for": "update"}

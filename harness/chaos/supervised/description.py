@@ -12,6 +12,7 @@ from collections.abc import Callable
 from typing import Any
 
 from harness.chaos.supervised.errors import CannotRun
+from harness.chaos.supervised.faults import FAULTS
 
 SHIPPED = pathlib.Path(__file__).parents[1] / "servers"
 SYSTEM_PATH = "/usr/local/bin:/usr/bin:/bin:/usr/local/sbin:/usr/sbin:/sbin"
@@ -53,13 +54,21 @@ class Description:
         self.timeout: float = names.get("ELECTION_TIMEOUT", 0)
         self.stale_reads = bool(names.get("STALE_READS"))
         self.update = "increment" if "increment" in names else "write"
+        self.excluded = names.get("EXCLUDED_FAULTS", ())
         self.validate()
+
+    def default_faults(self) -> list[str]:
+        return [name for name, kind in FAULTS.items() if kind.default and name not in self.excluded]
 
     def validate(self) -> None:
         if not isinstance(self.timeout, int | float) or not 0.05 <= self.timeout <= 60:
             raise CannotRun(
                 f"{self.path}: set ELECTION_TIMEOUT to the server's, in seconds from 0.05 to 60"
             )
+        if not isinstance(self.excluded, list | tuple | set) or not all(
+            isinstance(name, str) and name in FAULTS for name in self.excluded
+        ):
+            raise CannotRun(f"{self.path}: EXCLUDED_FAULTS must be a list of {', '.join(FAULTS)}")
         operations = self.functions.keys() & {"write", "read", "increment"}
         if "command" not in self.functions or operations not in (
             {"write", "read"},

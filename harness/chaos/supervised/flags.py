@@ -5,16 +5,13 @@ import math
 import pathlib
 
 from harness.chaos.supervised.description import shipped_names
-from harness.chaos.supervised.trace import (
-    DEFAULT_FAULTS,
-    FAULTS,
-    MEMBERS_MAX,
-    SECONDS_MAX,
-)
+from harness.chaos.supervised.faults import FAULTS
+from harness.chaos.supervised.trace import MEMBERS_MAX, SECONDS_MAX
 from harness.support.units import count
 
-EPILOG = "faults with --server:" + "".join(f"\n  {name:10}{text}" for name, text in FAULTS.items())
-FAULT_TABLES = FAULTS, DEFAULT_FAULTS
+EPILOG = "faults with --server:" + "".join(
+    f"\n  {name:10}{kind.help}" for name, kind in FAULTS.items()
+)
 REPEAT_EVERY = 20
 
 
@@ -46,8 +43,6 @@ def check(parser: argparse.ArgumentParser, options: argparse.Namespace) -> None:
         return
     if options.record or options.subject != "kv_server" or options.build in ("asan", "tsan"):
         parser.error("--server works without --record, --subject and sanitizers")
-    if not options.faults:
-        parser.error("--faults selects no fault")
     if (
         options.members > MEMBERS_MAX
         or options.pace > 1000

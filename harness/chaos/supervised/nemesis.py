@@ -5,29 +5,10 @@ import dataclasses
 import itertools
 from collections.abc import Callable
 
+from harness.chaos.supervised.faults import FAULTS, LAST, Fault, longest_delay
 from harness.chaos.supervised.supervisor import Event, Supervisor, nanos
-from harness.chaos.supervised.trace import LAST, Fault
 
-CRASHES = ("kill", "power", "wipe")
-ONSET = {
-    "cut": "partition {} from the others",
-    "oneway": "block the messages from {}",
-    "delay": "delay the messages of {} by {delay:g} s",
-    "reset": "reset the connections of {}",
-    "stall": "stall threads and fsyncs of {} for up to {delay:g} s",
-    "pause": "pause {}",
-    "kill": "kill {}",
-    "power": "cut the power of {}",
-    "wipe": "erase the data of {}",
-}
 TRIGGERS = {"update": ", just after an acknowledged update", "fsync": ", during an fsync"}
-# The supervisor's counts, and the faults that each shows to have taken effect.
-EFFECTS = {
-    "held": ("cut", "oneway"),
-    "delayed": ("delay",),
-    "reset": ("reset",),
-    "stalled": ("stall",),
-}
 
 Command = tuple[list[str], list[str]]
 
@@ -41,8 +22,11 @@ class Nemesis:
         self.supervisor = supervisor
         self.commands = commands
         self.note = note
+        self.kinds = FAULTS
         self.active: list[Fault] = []
         self.running: set[int] = set()
+        self.may_exit: set[int] = set()
+        self.exited: set[int] = set()  # They stay down while a fault allows an exit.
         self.last = 1  # The node that last acknowledged an update.
         self.sync_watchers: collections.Counter[int | str] = collections.Counter()
         self.injected: collections.Counter[str] = collections.Counter()
@@ -64,21 +48,45 @@ class Nemesis:
     def hitting(self, node: int, *kinds: str) -> list[Fault]:
         return [fault for fault in self.active if fault.kind in kinds and node in fault.nodes]
 
+    def stop(self, node: int) -> None:
+        self.supervisor.send("kill", node)
+        self.running.discard(node)
+        self.may_exit.discard(node)
+
+    def accepts_exit(self, node: int) -> bool:
+        """Arranges the restart of a node that has exited, if a fault allows the exit."""
+        if node not in self.may_exit:
+            return False
+        self.stop(node)
+        self.exited.add(node)
+        self.apply(self.supervisor.now)
+        return True
+
+    def apply_to_node(self, node: int, entropy: int) -> None:
+        kinds = [self.kinds[fault.kind] for fault in self.active if node in fault.nodes]
+        if node not in self.running and not any(
+            kind.stops or (kind.allows_exit and node in self.exited) for kind in kinds
+        ):
+            self.supervisor.start(node, entropy + node, self.commands[node])
+            self.running.add(node)
+            self.exited.discard(node)
+        if node in self.running and any(kind.allows_exit for kind in kinds):
+            self.may_exit.add(node)
+        self.supervisor.send(
+            "set",
+            node,
+            int(bool(self.hitting(node, "pause"))),
+            longest_delay(self.hitting(node, "stall")),
+            int(self.sync_watchers[node] > 0),
+        )
+        for name, kind in self.kinds.items():
+            if kind.sustain:
+                kind.sustain(self.supervisor, node, self.hitting(node, name))
+
     def apply(self, entropy: int = 0) -> None:
         """`entropy` selects the random numbers of the nodes that start."""
-        send = self.supervisor.send
-        for node, command in self.commands.items():
-            if node not in self.running and not self.hitting(node, *CRASHES):
-                self.supervisor.start(node, entropy + node, command)
-                self.running.add(node)
-            stall = max((fault.delay for fault in self.hitting(node, "stall")), default=0)
-            send(
-                "set",
-                node,
-                int(bool(self.hitting(node, "pause"))),
-                nanos(stall),
-                int(self.sync_watchers[node] > 0),
-            )
+        for node in self.commands:
+            self.apply_to_node(node, entropy)
         for source, target in itertools.permutations(self.commands, 2):
             # Without power, a machine does not even close its connections.
             cut = (
@@ -86,23 +94,14 @@ class Nemesis:
                 or self.hitting(source, "oneway", "power")
                 or self.hitting(target, "power")
             )
-            delays = self.hitting(source, "delay") + self.hitting(target, "delay")
-            send(
-                "link",
-                source,
-                target,
-                int(bool(cut)),
-                nanos(max((fault.delay for fault in delays), default=0)),
-            )
-
-    def resolve(self, fault: Fault) -> list[int | str]:
-        return sorted({self.last if node == LAST else node for node in fault.nodes})
+            delay = longest_delay(self.hitting(source, "delay") + self.hitting(target, "delay"))
+            self.supervisor.send("link", source, target, int(bool(cut)), delay)
 
     async def await_trigger(self, fault: Fault, deadline: int) -> list[int | str]:
         """Returns the nodes to hit."""
         if fault.waits_for == "update":
             await self.supervisor.wait("update", deadline)
-        nodes = self.resolve(fault)
+        nodes = sorted({self.last if node == LAST else node for node in fault.nodes})
         if fault.waits_for == "fsync":
             self.sync_watchers[nodes[0]] += 1
             self.apply()
@@ -110,19 +109,15 @@ class Nemesis:
             self.sync_watchers[nodes[0]] -= 1
         return nodes
 
-    def strike(self, kind: str, node: int) -> None:
-        send = self.supervisor.send
-        if node in self.running and kind in (*CRASHES, "pause"):
-            self.effective.add(kind)
-        if node in self.running and kind in CRASHES:
-            send("kill", node)
-            self.running.remove(node)
-            self.kills["power cuts" if kind == "power" else "kills"] += 1
-        if kind in ("power", "wipe"):
-            send("lose" if kind == "power" else "wipe", node)
-        if kind == "reset":
-            for other in self.commands:
-                send("reset", node, other)
+    def strike(self, fault: Fault, node: int) -> None:
+        kind = self.kinds[fault.kind]
+        if node in self.running and not kind.count:
+            self.effective.add(fault.kind)
+        if node in self.running and kind.stops:
+            self.stop(node)
+            self.kills["power cuts" if fault.kind == "power" else "kills"] += 1
+        if kind.strike:
+            kind.strike(self, fault, node)
 
     async def inject(self, fault: Fault, begin: int, end: int, patience: int) -> None:
         """The trace's times count from `begin`. The fault is healed by `end`."""
@@ -132,12 +127,12 @@ class Nemesis:
         fault = dataclasses.replace(fault, nodes=await self.await_trigger(fault, deadline))
         nodes = f"node{'s' * (len(fault.nodes) > 1)} {', '.join(map(str, fault.nodes))}"
         self.note(
-            ONSET[fault.kind].format(nodes, delay=fault.delay)
+            self.kinds[fault.kind].onset.format(nodes, delay=fault.delay)
             + TRIGGERS.get(fault.waits_for, "") * (supervisor.now < deadline)
         )
         self.injected[fault.kind] += 1
         for node in fault.nodes:
-            self.strike(fault.kind, int(node))
+            self.strike(fault, int(node))
         if fault.kind != "reset":
             self.active.append(fault)
             self.apply()
@@ -147,6 +142,7 @@ class Nemesis:
             self.apply(nanos(fault.at) + 100)
 
     def kinds_with_effect(self) -> set[str]:
-        counts = [event for event in self.supervisor.query("counts") if event.id]
-        network = {kind for event in counts for kind in EFFECTS.get(event.kind, ())}
-        return self.effective | (network & self.injected.keys())
+        counted = {event.kind for event in self.supervisor.query("counts") if event.id}
+        return self.effective | {
+            name for name in self.injected if self.kinds[name].count in counted
+        }

@@ -14,7 +14,7 @@ from collections.abc import Iterator
 
 from harness.chaos.page import write_reports
 from harness.chaos.report import verdict
-from harness.chaos.supervised import explain
+from harness.chaos.supervised import explain, faults
 from harness.chaos.supervised import trace as traces
 from harness.chaos.supervised.description import Description
 from harness.chaos.supervised.errors import CannotRun
@@ -78,6 +78,7 @@ class Search:
         self.first, self.second = scratch / "first", scratch / "second"
         self.target = target_of(options)
         self.server = Description(self.target.description, self.target.programs)
+        self.kinds = faults.select(options.faults, faults.FAULTS, self.server.default_faults())
         self.replayed = options.replay and traces.load(options.replay, self.server)
         self.results: list[Result] = []
         self.evidence = Evidence()
@@ -97,7 +98,7 @@ class Search:
                 members=options.members,
                 clients=options.clients,
                 seconds=options.round_seconds or TRIAL_TIMEOUTS * self.server.timeout,
-                kinds=options.faults,
+                kinds=self.kinds,
                 pace=options.pace,
             )
             if time.monotonic() >= end:
@@ -119,7 +120,7 @@ class Search:
                 "--clients",
                 options.clients,
                 "--faults",
-                ",".join(options.faults),
+                ",".join(self.kinds),
                 "--pace",
                 options.pace,
             ]
@@ -199,9 +200,8 @@ class Search:
         )
 
     def write_reports(self) -> None:
-        write_reports(
-            self.results, self.options.out, self.again, self.options.server, traces.FAULTS
-        )
+        helps = {name: kind.help for name, kind in faults.FAULTS.items()}
+        write_reports(self.results, self.options.out, self.again, self.options.server, helps)
 
     def run_trials(self) -> None:
         reported = time.monotonic()

@@ -8,35 +8,11 @@ from typing import Any
 
 from harness.chaos.supervised.description import Description
 from harness.chaos.supervised.errors import CannotRun
+from harness.chaos.supervised.faults import FAULTS, LAST, Fault
 
 FORMAT = 1
-FAULTS = {
-    "cut": "partition some members from the others",
-    "oneway": "block a member's messages to the others",
-    "delay": "delay the messages to and from a member",
-    "reset": "reset the connections of a member",
-    "stall": "delay a member's threads and fsyncs",
-    "pause": "pause members",
-    "kill": "kill -9 some or all members",
-    "power": "power cut: kill -9 and lose unsynced data",
-    "wipe": "erase all members' data, which must fail the check (not a default)",
-}
-DEFAULT_FAULTS = [name for name in FAULTS if name != "wipe"]
-LAST = "last"  # The node that last acknowledged an update.
 MEMBERS_MAX = 99
 SECONDS_MAX = 10**6
-
-
-@dataclasses.dataclass(frozen=True)
-class Fault:
-    """Times are in seconds. `at` counts from when the cluster first serves."""
-
-    at: float
-    kind: str
-    nodes: list[int | str]
-    seconds: float
-    delay: float = 0  # Of `delay` and `stall`.
-    waits_for: str = ""  # The next `update` or `fsync`, if one comes soon.
 
 
 @dataclasses.dataclass(frozen=True)
@@ -56,22 +32,6 @@ class Trace:
     faults: list[Fault]
     operations: list[Operation]
     journal_sha256: str = ""  # Of the trial that was recorded.
-
-
-def draw_fault(draw: random.Random, at: float, kind: str, members: int, unit: float) -> Fault:
-    everyone: list[int | str] = list(range(1, members + 1))
-    crashes = kind in ("kill", "power")
-    nodes = [draw.choice([LAST, draw.choice(everyone)])]
-    if kind == "wipe" or (crashes and draw.random() < 0.3):
-        nodes = everyone
-    elif (crashes or kind in ("cut", "pause")) and draw.random() < 0.25:
-        nodes = sorted(draw.sample(everyone, draw.randint(1, members // 2 + 1)))
-    seconds = draw.uniform(0.5, 4)
-    if kind in ("reset", "wipe") or (crashes and draw.random() < 0.5):
-        seconds = draw.uniform(0, 0.1)
-    delay = {"delay": draw.uniform(0, 1), "stall": draw.uniform(0, 0.2)}.get(kind, 0)
-    waits_for = draw.choice(["", "update", "fsync" if crashes else ""])
-    return Fault(at, kind, nodes, round(seconds * unit, 4), round(delay * unit, 4), waits_for)
 
 
 def draw_operation(
@@ -107,7 +67,8 @@ def draw_trace(
     faults = []
     at = draw.uniform(0, min(2 * unit, seconds))
     while at < seconds:
-        faults.append(draw_fault(draw, round(at, 4), draw.choice(kinds), members, unit))
+        name = draw.choice(kinds)
+        faults.append(FAULTS[name].draw(draw, round(at, 4), name, members, unit))
         at += draw.expovariate(1 / (2 * unit))
     draw = random.Random(f"{seed}/operations")
     operations: list[Operation] = []

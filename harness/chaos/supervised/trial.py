@@ -80,7 +80,9 @@ class Trial:
         elif event.kind == "exit":
             code = os.waitstatus_to_exitcode(int(event.data))
             how = f"code {code}" if code >= 0 else f"signal {-code} ({signal.strsignal(-code)})"
-            raise Failure("exit", f"node {event.id} exited with {how}")
+            if not self.nemesis.accepts_exit(event.id):
+                raise Failure("exit", f"node {event.id} exited with {how}")
+            self.note(f"node {event.id} exited with {how}, which a fault allows")
 
     async def set_up(self) -> None:
         command = ["/bin/sh", "-ec", self.server.call("setup", self.nodes)]

@@ -1,0 +1,140 @@
+"""The kinds of fault. To add one, add a row to FAULTS."""
+
+import dataclasses
+import random
+from collections.abc import Callable, Collection
+from typing import Any
+
+from harness.chaos.supervised.errors import CannotRun
+from harness.chaos.supervised.supervisor import Supervisor, nanos
+
+LAST = "last"  # The node that last acknowledged an update.
+
+
+@dataclasses.dataclass(frozen=True)
+class Fault:
+    """Times are in seconds. `at` counts from when the cluster first serves."""
+
+    at: float
+    kind: str
+    nodes: list[int | str]
+    seconds: float
+    delay: float = 0  # The size of a fault that has one.
+    waits_for: str = ""  # The next `update` or `fsync`, if one comes soon.
+
+
+@dataclasses.dataclass(frozen=True)
+class Kind:
+    help: str
+    onset: str  # For the timeline. It may use {delay}.
+    default: bool = True
+
+    # How it is drawn. The first three are probabilities.
+    hits_all: float = 0
+    hits_some: float = 0
+    brief: float = 0
+    delays: tuple[float, float] = (0, 0)  # The range of `delay`, in election timeouts.
+    triggers: tuple[str, ...] = ("", "", "update")
+
+    # What it does to each node. Nemesis.apply derives the links from the active faults.
+    stops: bool = False  # The node is killed at the onset, and starts at the end.
+    allows_exit: bool = False  # The node may exit until its next start, and is then restarted.
+    # Called at the onset with the nemesis, the fault and the node.
+    strike: Callable[[Any, Fault, int], None] | None = None
+    # Called after every change and start with the node and its active faults of this kind.
+    sustain: Callable[[Supervisor, int, list[Fault]], None] | None = None
+
+    # The supervisor's count that shows an effect. Without one, hitting a running node does.
+    count: str = ""
+
+    def draw(self, draw: random.Random, at: float, name: str, members: int, unit: float) -> Fault:
+        everyone: list[int | str] = list(range(1, members + 1))
+        nodes = [draw.choice([LAST, draw.choice(everyone)])]
+        if draw.random() < self.hits_all:
+            nodes = everyone
+        elif draw.random() < self.hits_some:
+            nodes = sorted(draw.sample(everyone, draw.randint(1, members // 2 + 1)))
+        seconds = draw.uniform(0, 0.1) if draw.random() < self.brief else draw.uniform(0.5, 4)
+        delay = round(draw.uniform(*self.delays) * unit, 4)
+        return Fault(at, name, nodes, round(seconds * unit, 4), delay, draw.choice(self.triggers))
+
+
+def select(text: str, known: Collection[str], default: Collection[str]) -> list[str]:
+    """`kill,cut` selects these, and `-kill` the other defaults. Raises CannotRun."""
+    names = [name for name in text.split(",") if name]
+    for name in names:
+        if name.removeprefix("-") not in known:
+            raise CannotRun(f"unknown fault '{name}'; choose from: {' '.join(known)}")
+    chosen = [name for name in names if not name.startswith("-")] or default
+    if selected := [name for name in chosen if f"-{name}" not in names]:
+        return selected
+    raise CannotRun("--faults selects no fault")
+
+
+def longest_delay(faults: list[Fault]) -> int:
+    return nanos(max((fault.delay for fault in faults), default=0))
+
+
+def reset(nemesis: Any, fault: Fault, node: int) -> None:
+    for other in nemesis.commands:
+        nemesis.supervisor.send("reset", node, other)
+
+
+def sends(verb: str) -> Callable[[Any, Fault, int], None]:
+    return lambda nemesis, fault, node: nemesis.supervisor.send(verb, node)
+
+
+CRASH: dict[str, Any] = {
+    "stops": True,
+    "hits_all": 0.3,
+    "hits_some": 0.25,
+    "brief": 0.5,
+    "triggers": ("", "update", "fsync"),
+}
+FAULTS = {
+    "cut": Kind(
+        "partition some members from the others",
+        "partition {} from the others",
+        hits_some=0.25,
+        count="held",
+    ),
+    "oneway": Kind(
+        "block a member's messages to the others", "block the messages from {}", count="held"
+    ),
+    "delay": Kind(
+        "delay the messages to and from a member",
+        "delay the messages of {} by {delay:g} s",
+        delays=(0, 1),
+        count="delayed",
+    ),
+    "reset": Kind(
+        "reset the connections of a member",
+        "reset the connections of {}",
+        brief=1,
+        strike=reset,
+        count="reset",
+    ),
+    "stall": Kind(
+        "delay a member's threads and fsyncs",
+        "stall threads and fsyncs of {} for up to {delay:g} s",
+        delays=(0, 0.2),
+        count="stalled",
+    ),
+    "pause": Kind("pause members", "pause {}", hits_some=0.25),
+    "kill": Kind("kill -9 some or all members", "kill {}", **CRASH),
+    "power": Kind(
+        "power cut: kill -9 and lose unsynced data",
+        "cut the power of {}",
+        strike=sends("lose"),
+        **CRASH,
+    ),
+    "wipe": Kind(
+        "erase all members' data, which must fail the check (not a default)",
+        "erase the data of {}",
+        default=False,
+        hits_all=1,
+        brief=1,
+        stops=True,
+        strike=sends("wipe"),
+    ),
+}
