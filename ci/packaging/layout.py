@@ -28,7 +28,7 @@ RUNTIME = (
     # The SARIF report quotes the invariants.
     "invariants/*.cc", "invariants/*/*.cc")
 NOT_RUNTIME = re.compile(r"(^|/)(tests|testdata|__pycache__)/|_test\.\w+$|"
-                         r"BUILD\.bazel$|/supervised/testing\.py$")
+                         r"BUILD\.bazel$|/supervised/(testing|linux_case)\.py$")
 KITS = ROOT / "harness/subject/kits"  # Installed as SHARE/kits.
 ADAPTERS = ROOT / "harness/subject/adapters"  # These are installed in SHARE/adapters.
 RELEASED = ("etcd/*.go", "hashicorp/*.go", "libraft/*.c", "libraft/*.inc", "pysyncobj/*.py")

@@ -5,6 +5,7 @@ import socket
 import sys
 
 from harness.chaos.supervised import testing
+from harness.chaos.supervised.linux_case import LinuxCase
 
 # A counter in a file. `store` must make `data` durable.
 SERVER = """
@@ -36,7 +37,7 @@ MAPPED = "def store(data):\n    memory = mmap.mmap(file, 8)\n    memory[:] = dat
 POWER_CUT = [{"at": 0, "kind": "power", "nodes": [1], "seconds": 0}]
 
 
-class SystemTest(testing.ServerCase):
+class SystemTest(LinuxCase):
     def run_script(self, code, script, **trace):
         """A replay runs twice, so whatever the script prints must repeat."""
         command = [sys.executable, "-S", "-c", SERVER.format(script=script)]
@@ -85,58 +86,48 @@ for name in "abc":
         )
         self.assertNotEqual(first, second)
 
-    def test_waits_take_virtual_time(self):
-        self.run_script(
-            0,
-            """
-def takes(seconds, wait):
-    begin = time.monotonic()
-    wait()
-    assert 0 <= time.monotonic() - begin - seconds < 0.05, wait
+    def test_waits_take_their_time(self):
+        self.same_as_linux("""
+import subprocess
 one, other = socket.socketpair()
 poller = select.poll()
 poller.register(one, select.POLLIN)
-takes(5, lambda: time.sleep(5))
-takes(2, lambda: select.select([one], [], [], 2))
-takes(2, lambda: poller.poll(2000))
-takes(2, lambda: select.epoll().poll(2))
-takes(2, lambda: threading.Event().wait(2))
-takes(2, lambda: signal.sigtimedwait([signal.SIGUSR1], 2))
-takes(2, lambda: subprocess.run("sleep 2 | cat", shell=True, check=True))
-threading.Timer(1, other.send, [b"x"]).start()
-takes(1, lambda: one.recv(1))
+lasts(0.05, time.sleep, 0.05)
+lasts(0.05, select.select, [one], [], [], 0.05)
+lasts(0.05, poller.poll, 50)
+lasts(0.05, select.epoll().poll, 0.05)
+lasts(0.05, threading.Event().wait, 0.05)
+lasts(0.05, signal.sigtimedwait, [signal.SIGUSR1], 0.05)
+lasts(0.05, lambda: subprocess.call("sleep 0.05 | cat", shell=True))
+lasts(0.05, lambda: threading.Timer(0.05, other.send, [b"x"]).start() or one.recv(1))
 signal.signal(signal.SIGUSR1, lambda *_: None)
-threading.Timer(1, signal.pthread_kill, [threading.get_ident(), signal.SIGUSR1]).start()
-takes(1, signal.pause)
+thread = blocked(signal.pause)
+signal.pthread_kill(thread.ident, signal.SIGUSR1)
+thread.join()
 child = subprocess.Popen(["sleep", "99"])
 child.kill()
-assert child.wait() == -9
-end = time.monotonic() + 3
+show(child.wait)
+end = time.monotonic() + 0.05
 while time.monotonic() < end:
     pass
-""",
-        )
+""")
 
     def test_a_blocking_write_larger_than_all_buffers_completes(self):
-        self.run_script(
-            0,
-            """
+        self.same_as_linux("""
 data = bytes(range(256)) * 8192
 listener = socket.create_server(("127.0.0.1", 7002))
+listener.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 65536)
 sender = socket.create_connection(("127.0.0.1", 7002))
+sender.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 65536)
 receiver, address = listener.accept()
-assert address == sender.getsockname()
+print(address == sender.getsockname())
 for source, target in (receiver.fileno(), sender.fileno()), os.pipe():
-    written = []
-    thread = threading.Thread(target=lambda: written.append(os.write(target, data)))
-    thread.start()
-    time.sleep(1)
-    assert not written
-    assert open(source, "rb", closefd=False).read(len(data)) == data
+    thread = blocked(os.write, target, data)
+    print("blocked:", thread.is_alive())
+    received = open(source, "rb", closefd=False).read(len(data))
     thread.join()
-    assert written == [len(data)]
-""",
-        )
+    print(received == data)
+""")
 
     def test_a_node_reaches_neither_the_host_s_ports_nor_its_files(self):
         with socket.create_server(("127.0.0.1", 0)) as listener:
