@@ -49,6 +49,12 @@ Next CreateSocket(World& world, Thread& thread, PendingCall& /*call*/) {
   return Next::kResume;
 }
 
+// An operation whose program connects to nothing is no success.
+void ReportClient(World& world, const Thread& thread) {
+  if (thread.machine() < kFirstClient) return;
+  world.channel.Report("connects", thread.machine());
+}
+
 Next BindOrConnect(World& world, Thread& thread, PendingCall& /*call*/) {
   const Fd file = thread.Borrow(thread.Int(0));
   Network::Socket* const socket = world.network.FindSocket(InodeOf(file));
@@ -59,11 +65,14 @@ Next BindOrConnect(World& world, Thread& thread, PendingCall& /*call*/) {
     if (binds && address.sin_family == AF_INET && port != 0) {
       thread.Unsupported("bind for UDP");
     }
+    if (!binds) ReportClient(world, thread);
     return Next::kResume;
   }
   const auto call = binds ? &Network::Bind : &Network::Connect;
-  return Return(thread,
-                (world.network.*call)(thread.machine(), file, *socket, port));
+  const int result =
+      (world.network.*call)(thread.machine(), file, *socket, port);
+  if (!binds && result == 0) ReportClient(world, thread);
+  return Return(thread, result);
 }
 
 Next Accept(World& world, Thread& thread, PendingCall& call) {

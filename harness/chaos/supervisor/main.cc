@@ -9,11 +9,12 @@
 //   set NODE PAUSED STALL REPORTS_SYNC
 //   link FROM TO CUT DELAY | reset NODE NODE
 //   dial STREAM PORT | send STREAM BYTES | close STREAM
-//   run UNTIL | counts
+//   run UNTIL | counts | release
 //
-// Only the last two reply: with lines `TIME KIND ID BYTES`, of which the last
+// Only the last three reply: with lines `TIME KIND ID BYTES`, of which the last
 // has the kind `time`. The protocol is internal.
 #include <fcntl.h>
+#include <sys/ptrace.h>
 
 #include <csignal>
 #include <cstdio>
@@ -70,6 +71,20 @@ void ReportCounts(World& world) {
   world.channel.Reply();
 }
 
+// Leaves the processes stopped and untraced, for a debugger. The trial is over.
+void Release(World& world) {
+  for (auto& [id, machine] : world.processes.machines()) {
+    for (auto& [tid, thread] : machine.threads) {
+      tgkill(thread.pid(), tid, SIGSTOP);
+      ptrace(PTRACE_DETACH, tid, 0, 0);
+      if (id < kFirstClient && tid == thread.pid()) {
+        world.channel.Report("released", id, std::to_string(tid));
+      }
+    }
+  }
+  world.channel.Reply();
+}
+
 void Execute(World& world, const Words& words) {
   const std::string& verb = words[0];
   const auto number = [&](size_t index) { return std::stoi(words.at(index)); };
@@ -78,6 +93,8 @@ void Execute(World& world, const Words& words) {
     world.channel.Reply();
   } else if (verb == "counts") {
     ReportCounts(world);
+  } else if (verb == "release") {
+    Release(world);
   } else if (verb == "start") {
     Start(world, number(1), words);
   } else if (verb == "kill") {
