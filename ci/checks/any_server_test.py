@@ -65,7 +65,7 @@ class AnyServer(unittest.TestCase):
                 self.expect(0, name, "--replay", harmless)
 
     def test_pysyncobj_returns_a_wrong_count_without_power_cuts(self):
-        search = "--seed", 1, "--faults=-power", "--runs", 500, "--until-fall"
+        search = "--seed", 1, "--faults=-power,-names,-tear,-write_error,-sync_error", "--runs", 500, "--until-fall"
         self.assertIn("CONFLICT increment", self.expect(1, "pysyncobj", *search))
 
     def test_nats_loses_writes_unless_it_always_syncs(self):

@@ -53,7 +53,7 @@ class Evidence:
             f"trials that ran twice with equal bytes: {self.repeated}",
             f"{self.seconds:.0f} virtual seconds in {cpu_seconds:.1f} CPU seconds",
         ]
-        if self.injected["power"]:
+        if self.files_changed or self.injected["power"]:
             lines[0] += f"; power cuts changed {self.files_changed} files"
         if not self.all_serve:
             lines.append(

@@ -39,6 +39,10 @@ class Kind:
     # What it does to each node. Nemesis.apply derives the links from the active faults.
     stops: bool = False  # The node is killed at the onset, and starts at the end.
     allows_exit: bool = False  # The node may exit until its next start, and is then restarted.
+    cuts_power: bool = False
+    # Only an I/O error allows the exit. A node that had one restarts at the end, since it may
+    # rightly refuse all further work.
+    fails_io: bool = False
     # Called at the onset with the nemesis, the fault and the node.
     strike: Callable[[Any, Fault, int], None] | None = None
     # Called after every change and start with the node and its active faults of this kind.
@@ -80,8 +84,27 @@ def reset(nemesis: Any, fault: Fault, node: int) -> None:
         nemesis.supervisor.send("reset", node, other)
 
 
-def sends(verb: str) -> Callable[[Any, Fault, int], None]:
-    return lambda nemesis, fault, node: nemesis.supervisor.send(verb, node)
+def sends(verb: str, *words: str) -> Callable[[Any, Fault, int], None]:
+    return lambda nemesis, fault, node: nemesis.supervisor.send(verb, node, *words)
+
+
+def power_cut(name: str, text: str, onset: str, **fields: Any) -> Kind:
+    return Kind(
+        text, onset, cuts_power=True, strike=sends("lose", name), count=name, **CRASH | fields
+    )
+
+
+def io_errors(calls: str, text: str, onset: str) -> Kind:
+    return Kind(
+        text,
+        onset,
+        hits_all=0.3,
+        hits_some=0.25,
+        allows_exit=True,
+        fails_io=True,
+        sustain=lambda supervisor, node, faults: supervisor.send("fail", node, calls, len(faults)),
+        count=f"{calls}_failed",
+    )
 
 
 CRASH: dict[str, Any] = {
@@ -122,11 +145,23 @@ FAULTS = {
     ),
     "pause": Kind("pause members", "pause {}", hits_some=0.25),
     "kill": Kind("kill -9 some or all members", "kill {}", **CRASH),
-    "power": Kind(
-        "power cut: kill -9 and lose unsynced data",
-        "cut the power of {}",
-        strike=sends("lose"),
-        **CRASH,
+    "power": power_cut("power", "power cut: kill -9 and lose unsynced data", "cut the power of {}"),
+    "names": power_cut(
+        "names",
+        "a power cut that also undoes the changes to unsynced directories",
+        "cut the power of {}, and lose unsynced names",
+    ),
+    "tear": power_cut(
+        "tear",
+        "a power cut that keeps a random part of the unsynced data",
+        "cut the power of {}, and tear unsynced writes",
+        triggers=("update", "fsync", "fsync"),
+    ),
+    "write_error": io_errors(
+        "write", "writes to files are short, or fail with ENOSPC or EIO", "fail writes of {}"
+    ),
+    "sync_error": io_errors(
+        "flush", "fsyncs fail with EIO, and drop their data", "fail fsyncs of {}"
     ),
     "wipe": Kind(
         "erase all members' data, which must fail the check (not a default)",
@@ -136,5 +171,6 @@ FAULTS = {
         brief=1,
         stops=True,
         strike=sends("wipe"),
+        count="wipe",
     ),
 }

@@ -27,6 +27,7 @@ class Nemesis:
         self.running: set[int] = set()
         self.may_exit: set[int] = set()
         self.exited: set[int] = set()  # They stay down while a fault allows an exit.
+        self.had_io_error: set[int] = set()  # Since their start.
         self.last = 1  # The node that last acknowledged an update.
         self.sync_watchers: collections.Counter[int | str] = collections.Counter()
         self.injected: collections.Counter[str] = collections.Counter()
@@ -40,6 +41,10 @@ class Nemesis:
             self.supervisor.notify(("fsync", event.id))
         elif event.kind == "lost":
             self.files_changed += event.id
+        elif event.kind == "io_error":
+            self.note(f"node {event.id}: {event.data.decode()}")
+            self.had_io_error.add(event.id)
+            self.may_exit.add(event.id)
 
     def acknowledged(self, node: int) -> None:
         self.last = node
@@ -52,6 +57,7 @@ class Nemesis:
         self.supervisor.send("kill", node)
         self.running.discard(node)
         self.may_exit.discard(node)
+        self.had_io_error.discard(node)
 
     def accepts_exit(self, node: int) -> bool:
         """Arranges the restart of a node that has exited, if a fault allows the exit."""
@@ -64,13 +70,16 @@ class Nemesis:
 
     def apply_to_node(self, node: int, entropy: int) -> None:
         kinds = [self.kinds[fault.kind] for fault in self.active if node in fault.nodes]
+        if node in self.had_io_error and not any(kind.fails_io for kind in kinds):
+            self.note(f"restart node {node} after its I/O error")
+            self.stop(node)
         if node not in self.running and not any(
             kind.stops or (kind.allows_exit and node in self.exited) for kind in kinds
         ):
             self.supervisor.start(node, entropy + node, self.commands[node])
             self.running.add(node)
             self.exited.discard(node)
-        if node in self.running and any(kind.allows_exit for kind in kinds):
+        if node in self.running and any(kind.allows_exit and not kind.fails_io for kind in kinds):
             self.may_exit.add(node)
         self.supervisor.send(
             "set",
@@ -87,12 +96,13 @@ class Nemesis:
         """`entropy` selects the random numbers of the nodes that start."""
         for node in self.commands:
             self.apply_to_node(node, entropy)
+        power_cuts = [name for name, kind in self.kinds.items() if kind.cuts_power]
         for source, target in itertools.permutations(self.commands, 2):
             # Without power, a machine does not even close its connections.
             cut = (
                 self.hitting(source, "cut") != self.hitting(target, "cut")
-                or self.hitting(source, "oneway", "power")
-                or self.hitting(target, "power")
+                or self.hitting(source, "oneway", *power_cuts)
+                or self.hitting(target, *power_cuts)
             )
             delay = longest_delay(self.hitting(source, "delay") + self.hitting(target, "delay"))
             self.supervisor.send("link", source, target, int(bool(cut)), delay)
@@ -115,7 +125,7 @@ class Nemesis:
             self.effective.add(fault.kind)
         if node in self.running and kind.stops:
             self.stop(node)
-            self.kills["power cuts" if fault.kind == "power" else "kills"] += 1
+            self.kills["power cuts" if kind.cuts_power else "kills"] += 1
         if kind.strike:
             kind.strike(self, fault, node)
 

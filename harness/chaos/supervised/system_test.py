@@ -136,7 +136,7 @@ for source, target in (receiver.fileno(), sender.fileno()), os.pipe():
                 f"""
 assert socket.socket().connect_ex({listener.getsockname()!r}) != 0
 assert not os.access({str(self.folder)!r}, os.W_OK)
-assert os.listdir("/run") == ["data"] and not os.path.exists("/proc/stat")
+assert os.listdir("/run") == ["data"]
 assert [name for _, name in socket.if_nameindex()] == ["lo"]
 """,
             )

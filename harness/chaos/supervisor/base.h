@@ -44,7 +44,14 @@ class Fd {
 };
 
 // Each purpose has a random stream of its own.
-enum Purpose : uint64_t { kEntropy, kSchedule, kLatency, kSync };
+enum Purpose : uint64_t {
+  kEntropy,
+  kSchedule,
+  kLatency,
+  kSync,
+  kDiskError,
+  kTear
+};
 
 // A stream of random numbers (SplitMix64) that depends only on its key. Most
 // keys have a place and a time, so that a trace without one of its faults or

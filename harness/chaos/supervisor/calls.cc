@@ -21,8 +21,9 @@ constexpr int64_t kSecondsMax = 4'000'000'000;  // Sums of times must fit.
 const std::map<long, Handler>& Handlers() {
   static const std::map<long, Handler> handlers = [] {
     std::map<long, Handler> all;
-    for (const CallTable& table : {FileCalls(), ProcessCalls(), SocketCalls(),
-                                   TransferCalls(), WaitCalls()}) {
+    for (const CallTable& table :
+         {AioCalls(), FileCalls(), NameCalls(), ProcessCalls(), SocketCalls(),
+          TransferCalls(), WaitCalls()}) {
       for (const auto& [number, handler] : table) all[number] = handler;
     }
     return all;

@@ -8,9 +8,11 @@
 
 #include <cstdint>
 #include <ctime>
+#include <map>
 #include <string>
 #include <vector>
 
+#include "harness/chaos/supervisor/aio.h"
 #include "harness/chaos/supervisor/base.h"
 #include "harness/chaos/supervisor/channel.h"
 #include "harness/chaos/supervisor/clock.h"
@@ -28,6 +30,9 @@ struct World {
   Clock clock;
   Channel channel;
   Disk disk;
+  std::map<int, DiskFaults> disk_faults;   // By node.
+  std::map<std::string, int> disk_counts;  // Of the faults that took effect.
+  AioContexts aio;
   Network network;
   Processes processes;
   Fd standard_output;  // The reading ends of the two FIFOs.
@@ -46,7 +51,9 @@ struct TrappedCall {
 };
 using CallTable = std::vector<TrappedCall>;
 
+CallTable AioCalls();
 CallTable FileCalls();
+CallTable NameCalls();
 CallTable ProcessCalls();
 CallTable SocketCalls();
 CallTable TransferCalls();
@@ -81,6 +88,13 @@ timespec ToTimespec(Nanos time);
 Next AwaitFile(World& world, Thread& thread, PendingCall& call, const Fd& file,
                int16_t events);
 
+// Returns the path in the argument `index`. A relative one starts at the
+// descriptor in the argument `directory`, if the call has one.
+inline constexpr int kNoDirectory = -1;
+std::string AbsolutePath(const Thread& thread, int directory, int index);
+
+// Also stores the status of any open file in `info`.
+bool IsRegularOnDisk(World& world, const Fd& file, struct stat& info);
 // Handles a write to a regular file.
 Next WriteToDisk(World& world, Thread& thread, PendingCall& call,
                  const Fd& file);

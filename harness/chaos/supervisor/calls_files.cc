@@ -1,4 +1,5 @@
-// The calls that make files durable, and those that return their times.
+// The calls that write files and make them durable, and those that return their
+// times.
 #include <fcntl.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
@@ -6,76 +7,101 @@
 #include <sys/sysmacros.h>
 #include <sys/uio.h>
 
+#include <algorithm>
+#include <cerrno>
+#include <climits>
 #include <sstream>
 
 #include "harness/chaos/supervisor/calls.h"
+#include "harness/chaos/supervisor/disk_io.h"
 #include "harness/chaos/supervisor/sandbox.h"
+#include "harness/chaos/supervisor/system_files.h"
 
 namespace harness::supervisor {
 namespace {
 
-// The disk's real device number differs between runs.
-constexpr uint32_t kDeviceMinor = 1;
+// The real device numbers differ between runs.
+constexpr uint32_t kDiskMinor = 1;
+constexpr uint32_t kSystemMinor = 2;
 
-bool IsOnDisk(World& world, const Fd& file) {
-  struct stat info{};
-  return fstat(file.get(), &info) == 0 && S_ISREG(info.st_mode) &&
-         world.disk.Holds(info.st_dev);
-}
-
-// `file` may be open for writing only.
-Disk::Contents ContentsOf(World& world, const Fd& file) {
-  return world.disk.Read(OpenInProc("self/fd/" + std::to_string(file.get())));
+bool IsOpenForWriting(const Fd& file) {
+  return (fcntl(file.get(), F_GETFL) & O_ACCMODE) != O_RDONLY;
 }
 
 // A flush takes time, in which other threads run and the power can fail.
-Next AwaitFlush(World& world, Thread& thread, PendingCall& call) {
-  if (!call.deadline) {
-    Machine& machine = world.processes.MachineOf(thread);
-    if (std::exchange(machine.reports_sync, false)) {
-      world.channel.Interrupt("syncing", thread.machine());
-    }
-    Random random{world.seed, kSync, static_cast<uint64_t>(thread.machine()),
-                  world.clock.now() / (4 * kMillisecond)};
-    const Nanos bound = (random.Below(16) == 0 ? 30 : 3) * kMillisecond;
-    call.deadline = world.clock.now() + 100 * kMicrosecond +
-                    random.Below(bound + machine.stall);
+// Returns true once it is time to end `call.flush`.
+bool HasFlushed(World& world, Thread& thread, PendingCall& call) {
+  if (!call.flush_ends) {
+    call.flush_ends = FlushDeadline(world, thread.machine());
   }
-  return world.clock.now() < *call.deadline ? BlockUntil(thread, *call.deadline)
-                                            : Next::kResume;
+  return world.clock.now() >= *call.flush_ends;
 }
 
-// Returns no descriptor unless a file of the disk is mapped at `address`.
-Fd MappedFile(const Thread& thread, uint64_t address) {
-  std::istringstream maps(ReadInProc(std::to_string(thread.tid()) + "/maps"));
-  for (std::string line; std::getline(maps, line);) {
-    const size_t path = line.find(kDataFolder);
-    if (path != std::string::npos &&
-        std::stoull(line, nullptr, 16) <= address &&
-        address < std::stoull(line.substr(line.find('-') + 1), nullptr, 16)) {
-      return Fd(open(line.substr(path).c_str(), O_RDONLY | O_CLOEXEC));
-    }
+// The kernel has run the call, and its result stands unless the flush fails.
+Next AwaitFlush(World& world, Thread& thread, PendingCall& call) {
+  if (!HasFlushed(world, thread, call)) {
+    return BlockUntil(thread, *call.flush_ends);
   }
-  return {};
+  return EndFlush(world, *call.flush) ? Next::kResume : Return(thread, -EIO);
 }
 
 Next SyncFile(World& world, Thread& thread, PendingCall& call) {
-  if (!call.attempted) {
-    const bool mapped = thread.number() == SYS_msync;
-    if (mapped && (thread.Int(2) & MS_SYNC) == 0) return Next::kResume;
-    const Fd file = mapped ? MappedFile(thread, thread.Argument(0))
-                           : thread.Borrow(thread.Int(0));
-    if (!file.valid()) return Next::kResume;
-    if (IsOnDisk(world, file)) call.syncing = ContentsOf(world, file);
+  if (call.flush) return AwaitFlush(world, thread, call);
+  const Fd file = thread.Borrow(thread.Int(0));
+  struct stat info {};
+  if (fstat(file.get(), &info) != 0) return Next::kResume;
+  if (!world.disk.Holds(info.st_dev)) {
+    const bool is_the_host_s = S_ISREG(info.st_mode) || S_ISDIR(info.st_mode);
+    return is_the_host_s ? Return(thread, 0) : Next::kResume;
   }
-  if (AwaitFlush(world, thread, call) == Next::kBlock) return Next::kBlock;
-  if (call.syncing) world.disk.Commit(*std::move(call.syncing));
-  return Return(thread, 0);
+  if (thread.Execute() != 0) return Next::kResume;
+  call.flush = world.disk.BeginFlush(thread.machine());
+  world.disk.AddToFlush(*call.flush, file);
+  return AwaitFlush(world, thread, call);
 }
 
+Next SyncMappings(World& world, Thread& thread, PendingCall& call) {
+  if (call.flush) return AwaitFlush(world, thread, call);
+  if ((thread.Int(2) & MS_SYNC) == 0 || thread.Execute() != 0) {
+    return Next::kResume;
+  }
+  call.flush = world.disk.BeginFlush(thread.machine());
+  std::istringstream maps(ReadInProc(std::to_string(thread.tid()) + "/maps"));
+  for (std::string line; std::getline(maps, line);) {
+    uint64_t low = 0, high = 0, offset = 0, inode = 0;
+    unsigned major = 0, minor = 0;
+    char separator = 0;
+    std::string access;
+    std::istringstream(line) >> std::hex >> low >> separator >> high >>
+        access >> offset >> major >> separator >> minor >> std::dec >> inode;
+    const uint64_t begin = std::max(low, thread.Argument(0));
+    const uint64_t end =
+        std::min(high, thread.Argument(0) + thread.Argument(1));
+    if (begin < end && access.ends_with('s') &&
+        world.disk.Holds(makedev(major, minor))) {
+      world.disk.AddToFlush(*call.flush, inode,
+                            {static_cast<off_t>(offset + begin - low),
+                             static_cast<off_t>(offset + end - low)});
+    }
+  }
+  return call.flush->files.empty() ? Next::kResume
+                                   : AwaitFlush(world, thread, call);
+}
+
+// These calls do not fail, since sync could not report it.
 Next SyncAll(World& world, Thread& thread, PendingCall& call) {
-  if (AwaitFlush(world, thread, call) == Next::kBlock) return Next::kBlock;
-  world.disk.SyncAll(world.processes.MachineOf(thread).folder);
+  if (!call.flush) {
+    if (thread.number() == SYS_syncfs &&
+        !thread.Borrow(thread.Int(0)).valid()) {
+      return Return(thread, -EBADF);
+    }
+    call.flush = world.disk.BeginFlush(thread.machine());
+    world.disk.AddAllToFlush(*call.flush);
+  }
+  if (!HasFlushed(world, thread, call)) {
+    return BlockUntil(thread, *call.flush_ends);
+  }
+  Disk::Commit(*call.flush);
   return Return(thread, 0);
 }
 
@@ -83,43 +109,116 @@ Next WriteAtOffset(World& world, Thread& thread, PendingCall& call) {
   return WriteToDisk(world, thread, call, thread.Borrow(thread.Int(0)));
 }
 
-// Reserving memory for a preallocated log would take most of a trial's time.
+// The source can be a pipe, for which the call waits.
+Next CopyToFile(World& world, Thread& thread, PendingCall& call) {
+  if (call.flush) return AwaitFlush(world, thread, call);
+  const bool is_sendfile = thread.number() == SYS_sendfile;
+  const Fd target = thread.Borrow(thread.Int(is_sendfile ? 0 : 2));
+  struct stat info {};
+  if (!IsRegularOnDisk(world, target, info)) return Next::kResume;
+  if (thread.number() == SYS_splice &&
+      (thread.Int(5) & SPLICE_F_NONBLOCK) == 0) {
+    const Next next =
+        AwaitFile(world, thread, call, thread.Borrow(thread.Int(0)), POLLIN);
+    if (next == Next::kBlock || thread.number() < 0) return next;
+  }
+  return WriteToDisk(world, thread, call, target);
+}
+
+// The flags of pwritev2.
+int WriteFlags(const Thread& thread) {
+  return thread.number() == SYS_pwritev2 ? thread.Int(5) : 0;
+}
+
+// Returns the offset after the `size` bytes that the call has written.
+off_t EndOfWrite(const Thread& thread, const Fd& file, long size) {
+  struct stat info {};
+  fstat(file.get(), &info);
+  if ((fcntl(file.get(), F_GETFL) & O_APPEND) != 0 ||
+      (WriteFlags(thread) & RWF_APPEND) != 0) {
+    return info.st_size;
+  }
+  const long call = thread.number();
+  const auto offset = static_cast<off_t>(thread.Argument(3));
+  if ((call == SYS_pwrite64 || call == SYS_pwritev || call == SYS_pwritev2) &&
+      offset >= 0) {
+    return offset + size;
+  }
+  if ((call == SYS_splice || call == SYS_copy_file_range) && offset != 0) {
+    return thread.Read<off_t>(offset);
+  }
+  return lseek(file.get(), 0, SEEK_CUR);
+}
+
+// Reserving memory for a preallocated log would take most of a trial's time,
+// and the file system in memory cannot zero a range.
 Next Allocate(World& world, Thread& thread, PendingCall& /*call*/) {
   const Fd file = thread.Borrow(thread.Int(0));
-  if (!IsOnDisk(world, file) || (thread.Int(1) & ~FALLOC_FL_KEEP_SIZE) != 0) {
+  const int mode = thread.Int(1) & ~FALLOC_FL_KEEP_SIZE;
+  const auto begin = static_cast<off_t>(thread.Argument(2));
+  const auto size = static_cast<off_t>(thread.Argument(3));
+  struct stat info {};
+  if (!IsRegularOnDisk(world, file, info) || !IsOpenForWriting(file) ||
+      begin < 0 || size <= 0 || size >= kEndOfFile - begin) {
     return Next::kResume;
   }
-  struct stat info{};
-  fstat(file.get(), &info);
-  const auto end = static_cast<off_t>(thread.Argument(2) + thread.Argument(3));
-  const bool grows = thread.Int(1) == 0 && end > info.st_size;
-  if (grows && ftruncate(file.get(), end) != 0) return Next::kResume;
-  return Return(thread, 0);
+  const bool allocates = mode == 0 || mode == FALLOC_FL_ZERO_RANGE;
+  if (allocates) {
+    const long result = AdmitWrite(world, thread.machine(), info, 1);
+    if (result < 0) return Return(thread, result);
+  }
+  DurableData& data =
+      world.disk.NoteWrite(thread.machine(), info, world.clock.now());
+  if (mode != 0) data.NoteWrite({begin, begin + size});
+  if (!allocates) return Next::kResume;
+  const bool grows = mode == thread.Int(1) && begin + size > info.st_size;
+  const bool succeeded =
+      (mode == 0 ||
+       fallocate(file.get(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, begin,
+                 size) == 0) &&
+      (!grows || ftruncate(file.get(), begin + size) == 0);
+  return Return(thread, succeeded ? 0 : -errno);
 }
 
 // Files outside the sandbox keep their times, which cannot change.
 std::optional<timespec> VirtualTime(World& world, dev_t device, ino_t inode,
                                     mode_t mode) {
-  if (world.disk.Holds(device)) return ToTimespec(world.disk.LastWrite(inode));
-  if (S_ISREG(mode) || S_ISDIR(mode)) return std::nullopt;
+  if (world.disk.Holds(device)) {
+    const DiskFile* const file = world.disk.Find(inode);
+    return ToTimespec(file != nullptr ? file->written_at : kEpoch);
+  }
+  if ((S_ISREG(mode) || S_ISDIR(mode)) && !HoldsSystemFiles(device)) {
+    return std::nullopt;
+  }
   return ToTimespec(kEpoch);
 }
 
+dev_t VirtualDevice(World& world, dev_t device) {
+  if (world.disk.Holds(device)) return makedev(0, kDiskMinor);
+  return HoldsSystemFiles(device) ? makedev(0, kSystemMinor) : device;
+}
+
 Next Stat(World& world, Thread& thread, PendingCall& /*call*/) {
-  const uint64_t at =
-      thread.Argument(thread.number() == SYS_newfstatat ? 2 : 1);
+  const bool is_at = thread.number() == SYS_newfstatat;
+  if (thread.number() != SYS_fstat) {
+    RefreshSystemFile(world, thread,
+                      is_at ? AbsolutePath(thread, 0, 1)
+                            : AbsolutePath(thread, kNoDirectory, 0));
+  }
+  const uint64_t at = thread.Argument(is_at ? 2 : 1);
   if (thread.Execute() != 0) return Next::kResume;
   auto info = thread.Read<struct stat>(at);
   if (const auto time =
           VirtualTime(world, info.st_dev, info.st_ino, info.st_mode)) {
     info.st_atim = info.st_mtim = info.st_ctim = *time;
-    if (world.disk.Holds(info.st_dev)) info.st_dev = kDeviceMinor;
+    info.st_dev = VirtualDevice(world, info.st_dev);
     thread.Write(at, info);
   }
   return Next::kResume;
 }
 
 Next Statx(World& world, Thread& thread, PendingCall& /*call*/) {
+  RefreshSystemFile(world, thread, AbsolutePath(thread, 0, 1));
   if (thread.Execute() != 0) return Next::kResume;
   auto info = thread.Read<struct statx>(thread.Argument(4));
   const dev_t device = makedev(info.stx_dev_major, info.stx_dev_minor);
@@ -128,7 +227,7 @@ Next Statx(World& world, Thread& thread, PendingCall& /*call*/) {
     info.stx_mtime.tv_sec = time->tv_sec;
     info.stx_mtime.tv_nsec = time->tv_nsec;
     info.stx_atime = info.stx_btime = info.stx_ctime = info.stx_mtime;
-    if (world.disk.Holds(device)) info.stx_dev_minor = kDeviceMinor;
+    info.stx_dev_minor = minor(VirtualDevice(world, device));
     thread.Write(thread.Argument(4), info);
   }
   return Next::kResume;
@@ -136,34 +235,61 @@ Next Statx(World& world, Thread& thread, PendingCall& /*call*/) {
 
 }  // namespace
 
-Next WriteToDisk(World& world, Thread& thread, PendingCall& call,
-                 const Fd& file) {
-  struct stat info{};
-  if (fstat(file.get(), &info) != 0 || !world.disk.Holds(info.st_dev)) {
-    return Next::kResume;
-  }
-  world.disk.NoteWrite(info.st_ino, world.clock.now());
-  // O_SYNC includes the bit of O_DSYNC.
-  if ((fcntl(file.get(), F_GETFL) & O_DSYNC) == 0 &&
-      (thread.number() != SYS_pwritev2 ||
-       (thread.Int(5) & (RWF_DSYNC | RWF_SYNC)) == 0)) {
-    return Next::kResume;
-  }
-  if (AwaitFlush(world, thread, call) == Next::kBlock) return Next::kBlock;
-  thread.Execute();
-  world.disk.Commit(ContentsOf(world, file));
-  return Next::kResume;
+bool IsRegularOnDisk(World& world, const Fd& file, struct stat& info) {
+  return fstat(file.get(), &info) == 0 && S_ISREG(info.st_mode) &&
+         world.disk.Holds(info.st_dev);
 }
 
+Next WriteToDisk(World& world, Thread& thread, PendingCall& call,
+                 const Fd& file) {
+  if (call.flush) return AwaitFlush(world, thread, call);
+  struct stat info {};
+  if (!IsRegularOnDisk(world, file, info) || !IsOpenForWriting(file)) {
+    return Next::kResume;
+  }
+  const bool can_be_short =
+      thread.number() == SYS_write || thread.number() == SYS_pwrite64;
+  const long asked =
+      can_be_short ? std::min<long>(thread.Argument(2) & LONG_MAX, INT_MAX) : 1;
+  const long admitted = AdmitWrite(world, thread.machine(), info, asked);
+  if (admitted < 0) return Return(thread, admitted);
+  DurableData& data =
+      world.disk.NoteWrite(thread.machine(), info, world.clock.now());
+  // O_SYNC includes the bit of O_DSYNC.
+  const bool flushes = (fcntl(file.get(), F_GETFL) & O_DSYNC) != 0 ||
+                       (WriteFlags(thread) & (RWF_DSYNC | RWF_SYNC)) != 0;
+  if (!flushes && admitted == asked && !data.has_failed_pages()) {
+    return Next::kResume;
+  }
+  const long size =
+      admitted == asked
+          ? thread.Execute()
+          : thread.Execute(
+                thread.number(),
+                {thread.Argument(0), thread.Argument(1),
+                 static_cast<uint64_t>(admitted), thread.Argument(3)});
+  if (size <= 0) return Next::kResume;
+  const off_t end = EndOfWrite(thread, file, size);
+  data.NoteWrite({end - size, end});
+  if (!flushes) return Next::kResume;
+  call.flush = world.disk.BeginFlush(thread.machine());
+  world.disk.AddToFlush(*call.flush, file, {end - size, end});
+  return AwaitFlush(world, thread, call);
+}
+
+// sync_file_range is absent, because Linux does not make its range durable.
 CallTable FileCalls() {
   return {{SYS_fsync, SyncFile},
           {SYS_fdatasync, SyncFile},
-          {SYS_msync, SyncFile},
+          {SYS_msync, SyncMappings},
           {SYS_sync, SyncAll},
           {SYS_syncfs, SyncAll},
           {SYS_pwrite64, WriteAtOffset},
           {SYS_pwritev, WriteAtOffset},
           {SYS_pwritev2, WriteAtOffset},
+          {SYS_sendfile, CopyToFile},
+          {SYS_splice, CopyToFile},
+          {SYS_copy_file_range, CopyToFile},
           {SYS_fallocate, Allocate},
           {SYS_stat, Stat},
           {SYS_fstat, Stat},

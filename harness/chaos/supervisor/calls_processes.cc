@@ -107,7 +107,7 @@ Next Query(World& world, Thread& thread, PendingCall& /*call*/) {
       result = sizeof(uint64_t);
       break;
     case SYS_sysinfo: {
-      struct sysinfo info{};
+      struct sysinfo info {};
       info.totalram = info.freeram = uint64_t{8} << 30;
       info.mem_unit = 1;
       thread.Write(first, info);
@@ -136,7 +136,6 @@ Next SetSignalTimer(World& /*world*/, Thread& thread, PendingCall& /*call*/) {
 const std::map<long, std::string>& DeclinedCalls() {
   static const std::map<long, std::string> names = {
       {SYS_io_uring_setup, "io_uring_setup"},
-      {SYS_io_setup, "io_setup"},
       {SYS_epoll_pwait2, "epoll_pwait2"},
       {SYS_pidfd_open, "pidfd_open"},
       {SYS_perf_event_open, "perf_event_open"}};

@@ -29,6 +29,7 @@ class Channel {
 
  private:
   std::string Line(std::string_view kind, int id, std::string_view bytes) const;
+  void WriteJournal();
 
   const Clock& clock_;
   Fd journal_;

@@ -5,7 +5,9 @@
 // are nanoseconds since the start, and bytes are hexadecimal.
 //
 //   start MACHINE ENTROPY COUNT WORD...   COUNT arguments, then the environment
-//   kill MACHINE | lose NODE | wipe NODE | sync
+//   kill MACHINE | wipe NODE | sync
+//   lose NODE power|tear|names            the disk's part of a power cut
+//   fail NODE write|flush ACTIVE
 //   set NODE PAUSED STALL REPORTS_SYNC
 //   link FROM TO CUT DELAY | reset NODE NODE
 //   dial STREAM PORT | send STREAM BYTES | close STREAM
@@ -24,8 +26,10 @@
 #include <vector>
 
 #include "harness/chaos/supervisor/calls.h"
+#include "harness/chaos/supervisor/mounts.h"
 #include "harness/chaos/supervisor/sandbox.h"
 #include "harness/chaos/supervisor/scheduler.h"
+#include "harness/chaos/supervisor/system_files.h"
 #include "harness/chaos/supervisor/watchdog.h"
 #include "harness/chaos/supervisor/wire.h"
 
@@ -33,11 +37,6 @@ namespace harness::supervisor {
 namespace {
 
 using Words = std::vector<std::string>;
-
-std::string FolderOf(int machine) {
-  return machine < kFirstClient ? kDataFolder + ("/" + std::to_string(machine))
-                                : kDataFolder;
-}
 
 void Start(World& world, int id, const Words& words) {
   Words arguments;
@@ -49,6 +48,10 @@ void Start(World& world, int id, const Words& words) {
   Machine machine;
   machine.folder = FolderOf(id);
   machine.entropy = {world.seed, kEntropy, std::stoull(words.at(2))};
+  world.disk.EvictFailedPages(id);
+  world.disk_faults.erase(id);
+  const MachineMounts mounts(id);
+  world.disk.NoteSharedMemory();
   world.processes.Start(id, std::move(machine), std::move(arguments),
                         std::move(environment), SeccompFilter());
 }
@@ -62,12 +65,33 @@ void Set(World& world, int id, const Words& words) {
   world.processes.active().insert(id);
 }
 
+void LoseUnsynced(World& world, int node, const std::string& kind) {
+  Disk::PowerCut cut;
+  cut.loses_names = kind == "names";
+  if (kind == "tear") {
+    cut.tearing = {world.seed, kTear, static_cast<uint64_t>(node),
+                   world.clock.now()};
+  }
+  const Disk::Losses losses = world.disk.CutPower(node, cut);
+  world.disk_counts[kind] += losses.written_files;
+  world.channel.Report("lost", losses.changed_files);
+}
+
+void SyncDisk(World& world) {
+  Disk::Flush flush = world.disk.BeginFlush(kFirstClient);
+  world.disk.AddAllToFlush(flush);
+  Disk::Commit(flush);
+}
+
 void ReportCounts(World& world) {
   const Network::Counts& counts = world.network.counts();
   world.channel.Report("held", counts.held);
   world.channel.Report("delayed", counts.delayed);
   world.channel.Report("reset", counts.reset);
   world.channel.Report("stalled", world.stalls);
+  for (const auto& [name, count] : world.disk_counts) {
+    world.channel.Report(name, count);
+  }
   world.channel.Reply();
 }
 
@@ -100,11 +124,15 @@ void Execute(World& world, const Words& words) {
   } else if (verb == "kill") {
     world.processes.KillMachine(number(1));
   } else if (verb == "lose") {
-    world.channel.Report("lost", world.disk.LoseUnsynced(FolderOf(number(1))));
+    LoseUnsynced(world, number(1), words.at(2));
   } else if (verb == "wipe") {
-    Disk::Wipe(FolderOf(number(1)));
+    world.disk_counts["wipe"] += world.disk.Wipe(number(1));
+  } else if (verb == "fail") {
+    DiskFaults& faults = world.disk_faults[number(1)];
+    (words.at(2) == "write" ? faults.fails_writes : faults.fails_flushes) =
+        number(3) != 0;
   } else if (verb == "sync") {
-    world.disk.SyncAll(kDataFolder);
+    SyncDisk(world);
   } else if (verb == "set") {
     Set(world, number(1), words);
   } else if (verb == "link") {
@@ -129,6 +157,8 @@ void Supervise(uint64_t seed, const char* journal_path) {
   if (!journal.valid()) Forbid(std::string("cannot create ") + journal_path);
   (void)signal(SIGPIPE, SIG_IGN);
   EnterSandbox();
+  CreateSystemFiles();
+  MountDisk();
   StartWatchdog();
   World world(seed, std::move(journal));
   while (const auto words = ReadCommand()) Execute(world, *words);

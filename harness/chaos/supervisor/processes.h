@@ -28,7 +28,8 @@ struct PendingCall {
   uint64_t futex_order = 0;  // Waiters wake in this order.
   bool woken = false;
   size_t written = 0;
-  std::optional<Disk::Contents> syncing;
+  std::optional<Disk::Flush> flush;
+  std::optional<Nanos> flush_ends;
   bool attempted = false;
 };
 

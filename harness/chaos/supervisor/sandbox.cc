@@ -66,16 +66,6 @@ struct RandomDeviceLibrary {
                                   0x31, 0xd2, 0x0f, 0x05, 0x58, 0xc3};
 };
 
-void Require(bool succeeded, const std::string& step) {
-  if (succeeded) return;
-  Forbid("this system does not let the supervisor " + step + " (" +
-         std::strerror(errno) +
-         "). It needs Linux 5.12 and user namespaces: set the sysctl "
-         "user.max_user_namespaces above 0, on Ubuntu set "
-         "kernel.apparmor_restrict_unprivileged_userns=0, and give Docker "
-         "--privileged");
-}
-
 void WriteFile(const std::string& path, std::string_view bytes) {
   const Fd file(open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0500));
   Require(write(file.get(), bytes.data(), bytes.size()) >= 0, "write " + path);
@@ -116,12 +106,14 @@ void MountFileSystems() {
                   sizeof read_only) == 0,
           "make the file system read-only");
   real_proc = open("/proc", O_PATH | O_CLOEXEC);
-  Mount("tmpfs", "/proc", "size=1m");
-  Mount("tmpfs", "/run", "size=4g,nr_inodes=1m");
-  if (access("/sys", F_OK) == 0) Mount("tmpfs", "/sys", "size=4k");
-  for (const char* folder : {kDataFolder, "/proc/self", "/proc/self/fd"}) {
-    mkdir(folder, 0755);
-  }
+  const Fd copy(
+      syscall(SYS_open_tree, AT_FDCWD, "/proc", OPEN_TREE_CLONE | O_CLOEXEC));
+  Mount("tmpfs", "/proc", "size=64m,mode=555");
+  mkdir(kRealProc, 0555);
+  Require(syscall(SYS_move_mount, copy.get(), "", AT_FDCWD, kRealProc,
+                  MOVE_MOUNT_F_EMPTY_PATH) == 0,
+          "mount /proc");
+  if (access("/sys", F_OK) == 0) Mount("tmpfs", "/sys", "size=1m,mode=555");
   mkfifo(kStandardOutput, 0600);
   mkfifo(kStandardError, 0600);
   const RandomDeviceLibrary library;
@@ -131,12 +123,22 @@ void MountFileSystems() {
 
 }  // namespace
 
+void Require(bool succeeded, const std::string& step) {
+  if (succeeded) return;
+  Forbid("this system does not let the supervisor " + step + " (" +
+         std::strerror(errno) +
+         "). It needs Linux 5.12 and user namespaces: set the sysctl "
+         "user.max_user_namespaces above 0, on Ubuntu set "
+         "kernel.apparmor_restrict_unprivileged_userns=0, and give Docker "
+         "--privileged");
+}
+
 void EnterSandbox() {
   EnterNamespaces();
+  umask(022);
   MountFileSystems();
   const std::string_view host = "localhost";
   Require(sethostname(host.data(), host.size()) == 0, "set its host name");
-  umask(022);
   rlimit files{};
   getrlimit(RLIMIT_NOFILE, &files);
   files.rlim_cur = files.rlim_max;
@@ -163,11 +165,14 @@ std::string ReadInProc(const std::string& path) {
   return text;
 }
 
-std::string ProgramOf(int pid) {
+std::string ReadLinkInProc(const std::string& link) {
   std::array<char, PATH_MAX + 1> path{};
-  const std::string link = std::to_string(pid) + "/exe";
   if (readlinkat(real_proc, link.c_str(), path.data(), PATH_MAX) < 0) return {};
   return path.data();
+}
+
+std::string ProgramOf(int pid) {
+  return ReadLinkInProc(std::to_string(pid) + "/exe");
 }
 
 void ShowAsOwnProgram(const std::string& program) {

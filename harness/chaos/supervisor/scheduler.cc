@@ -182,7 +182,8 @@ void RunUntil(World& world, Nanos until) {
       if (RunSlice(world, id)) active.insert(id);
     }
     const Nanos delivery = world.network.Advance(active);
-    const Nanos next = std::min({until, delivery, WakeDue(world)});
+    const Nanos next =
+        std::min({until, delivery, CompleteAio(world), WakeDue(world)});
     if (world.clock.now() >= until || world.channel.interrupted()) return;
     if (active.empty()) world.clock.AdvanceTo(next);
   }

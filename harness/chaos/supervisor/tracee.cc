@@ -102,9 +102,11 @@ long Tracee::Inject(long call, const std::array<uint64_t, 6>& arguments) {
   }
   Return(call);
   // A SIGCHLD can be pending from before the program started. It is dropped.
-  while (registers_.rip == saved.rip) {
+  for (int status = 0;
+       registers_.rip == saved.rip || status >> 16 == PTRACE_EVENT_SECCOMP;) {
     ptrace(PTRACE_SINGLESTEP, tid_, 0, 0);
-    if (!WIFSTOPPED(Wait())) Unsupported("a program that is not x86-64");
+    status = Wait();
+    if (!WIFSTOPPED(status)) Unsupported("a program that is not x86-64");
     LoadRegisters();
   }
   const auto result = static_cast<long>(registers_.rax);

@@ -40,7 +40,7 @@ class Tracee {
   long Execute(long other, const std::array<uint64_t, 6>& arguments);
   // After Execute: makes the thread issue its call again.
   void Repeat();
-  // Runs a call in a thread that has finished one. REQUIRES: it is not trapped.
+  // Runs a call in a thread that has finished one. No handler sees it.
   long Inject(long call, const std::array<uint64_t, 6>& arguments);
 
   // Memory that is not mapped reads as zeros, and ignores writes.

@@ -1,0 +1,128 @@
+#!/usr/bin/env python3
+"""Each fault of the disk catches a mutant of a small server, and passes the correct server."""
+
+import json
+import sys
+
+from harness.chaos.supervised import testing
+
+# A store with a log. It exits after an I/O error, and starts a new segment after 4 records.
+SERVER = """
+import binascii, os, socket, sys
+bug, folder = sys.argv[1:]
+values, segment, file, records = {}, 0, None, 0
+
+def checksum(body):
+    return b"%08x" % binascii.crc32(body)
+
+def sync(file):
+    try:
+        os.fsync(file)
+    except OSError:
+        if bug != "retries_fsync":
+            raise
+        sync(file)
+
+def append(body):
+    global segment, file, records
+    if records % 4 == 0:
+        segment += 1
+        file = os.open(f"{folder}/log{segment:06}", os.O_WRONLY | os.O_CREAT)
+        if bug != "no_directory_sync":
+            sync(os.open(folder, os.O_RDONLY))
+    records += 1
+    record = checksum(body) + body + b"\\n"
+    while record:
+        record = record[os.write(file, record):] * (bug != "ignores_short_writes")
+    if bug != "no_sync":
+        sync(file)
+
+for name in sorted(name for name in os.listdir(folder) if name.startswith("log")):
+    segment = int(name[3:])
+    with open(f"{folder}/{name}", "rb") as log:
+        for line in log.read().splitlines():
+            if bug == "trusts_the_tail" or line[:8] == checksum(line[8:]):
+                key, value, _ = line[8:].split()
+                values[key] = value
+        sync(log.fileno())
+sync(os.open(folder, os.O_RDONLY))
+listener = socket.create_server(("127.0.0.1", 7001))
+while True:
+    with listener.accept()[0] as client:
+        key, *value = client.recv(99).split() or [b""]
+        if value:
+            append(b"%s %s ." % (key, value[0]))
+            values[key] = value[0]
+        client.sendall(b"=%s;" % values.get(key, b""))
+"""
+DESCRIPTION = """
+ELECTION_TIMEOUT = 1
+def command(node, nodes):
+    return {command!r}
+async def write(client, node, key, value):
+    await client.request(7001, f"{{key}} {{value}}", ";")
+async def read(client, node, key):
+    return (await client.request(7001, key, "=(.*);"))[1] or None
+"""
+
+
+def description(bug, folder=".", server=SERVER):
+    return DESCRIPTION.format(command=[sys.executable, "-S", "-c", server, bug, folder])
+
+
+class DiskFaultsTest(testing.ServerCase):
+    def search(self, code, text, faults, runs=3):
+        options = "--members", 1, "--clients", 2, "--trial", "6s", "--until-fall"
+        return self.described(code, text, *options, "--faults", faults, "--runs", runs)
+
+    def catches(self, bug, fault, message):
+        self.assertIn(message, self.search(1, description(bug), fault, runs=20))
+        (minimized,) = self.folder.glob("out/**/minimized.json")
+        faults = json.loads(minimized.read_text())["faults"]
+        self.assertEqual({drawn["kind"] for drawn in faults}, {fault})
+        self.described(0, description("none"), "--replay", minimized)
+
+    def test_names_catches_a_directory_that_is_not_synced(self):
+        self.catches("no_directory_sync", "names", "not linearizable")
+
+    def test_tear_catches_a_log_without_checksums(self):
+        self.catches("trusts_the_tail", "tear", "node 1 exited")
+
+    def test_write_error_catches_an_ignored_short_write(self):
+        self.catches("ignores_short_writes", "write_error", "not linearizable")
+
+    def test_sync_error_catches_a_retried_fsync(self):
+        self.catches("retries_fsync", "sync_error", "not linearizable")
+
+    def test_the_correct_server_passes_each_fault(self):
+        for fault in "names", "tear", "write_error", "sync_error":
+            with self.subTest(fault):
+                output = self.search(0, description("none"), fault)
+                self.assertIn(f"took effect: {fault}", output)
+
+    def test_a_plain_power_cut_neither_loses_names_nor_tears(self):
+        for bug in "no_directory_sync", "trusts_the_tail":
+            self.search(0, description(bug), "power")
+
+    def test_a_power_cut_and_a_wipe_reach_data_outside_the_node_s_folder(self):
+        for bug, folder, kind in ("no_sync", "/run/data", "power"), ("none", "/tmp", "wipe"):
+            self.replay(
+                1,
+                description(bug, folder, SERVER.replace("log", "raftproof_log").replace("[3:]", "[13:]")),
+                faults=[{"at": 0.5, "kind": kind, "nodes": [1], "seconds": 0}],
+                operations=[{"at": 0, "function": "write", "node": 1, "key": "k", "value": "1"}],
+            )
+
+    def test_only_an_io_error_excuses_an_exit(self):
+        server = SERVER.replace("if value:", "assert key != b'fatal'\n        if value:")
+        output = self.replay(
+            1,
+            description("none", server=server),
+            faults=[{"at": 0, "kind": "write_error", "nodes": [1], "seconds": 1}],
+            operations=[{"at": 0.5, "function": "read", "node": 1, "key": "fatal"}],
+        )
+        self.assertIn("node 1 exited", output)
+
+
+if __name__ == "__main__":
+    testing.main()
