@@ -61,7 +61,7 @@ class AnyServer(unittest.TestCase):
                 self.assertIn("the history is not linearizable", output)
                 trace = json.loads((OUT / name / "1/trace.json").read_text())
                 harmless = OUT / name / "no-faults.json"
-                harmless.write_text(json.dumps(trace | {"faults": []}))
+                harmless.write_text(json.dumps(trace | {"faults": [], "journal_sha256": ""}))
                 self.expect(0, name, "--replay", harmless)
 
     def test_pysyncobj_returns_a_wrong_count_without_power_cuts(self):
@@ -77,10 +77,28 @@ class AnyServer(unittest.TestCase):
         always.write_text(
             (SHIPPED / "nats.py").read_text().replace('"."', '".", sync_interval: always')
         )
-        self.expect(0, always, *replay, path=path)
+        self.expect(0, always, *replay, "--runs", 10, path=path)
+
+    def test_a_campaign_finds_a_violation_and_confirms_its_fix(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        correct = (SHIPPED / "kv_server.py").read_text()
+        stale = correct.replace('"GET", f"/-/kv/{key}"', '"GET", f"/-/kv/{key}?level=stale"')
+        for text, code, result in (stale, 1, "CONFLICT"), (correct, 0, "does not reproduce"):
+            (folder / "mine.py").write_text(text)
+            done = subprocess.run(
+                [ROOT / "ci/campaign", "--server", "mine.py", "--store", "store", "--faults", "cut"]
+                + ["--seed", "1", "--runs", "4", "--for", "10m"],
+                cwd=folder,
+                check=False,
+                text=True,
+                stdout=subprocess.PIPE,
+                stderr=subprocess.STDOUT,
+            )
+            self.assertEqual(done.returncode, code, done.stdout)
+            self.assertIn(result, done.stdout)
 
     def test_mutants_of_kv_server_are_found(self):
-        done = chaos("--server", "kv_server", "--bugs", ",".join(MUTANTS), "--for", "5m")
+        done = chaos("--bugs", ",".join(MUTANTS), "--for", "5m")
         print(done.stdout)
         self.assertEqual(done.returncode, 0)
 

@@ -116,8 +116,8 @@ def chaos(length, *options):
     if code not in (0, 1, 3) or not report.exists():
         return 0, 1
     numbers = json.loads(report.read_text())
-    failed = len(numbers["fell"]) + len(numbers["undecided"])
-    return numbers["trials"] - failed, failed or int(code != 0)
+    failed = sum(row["times"] for row in numbers["falls"])
+    return numbers["own_counts"].get("Trials", 0) - failed, failed or int(code != 0)
 
 
 def stress(length):
@@ -196,7 +196,8 @@ def once(*command: str) -> typing.Callable:
 
 
 TIERS = {"nightly": {
-    "chaos": Part(chaos, "chaos tests on real processes (ci/chaos)", 60,
+    "chaos": Part(lambda length: chaos(length, "--server", "kv_server"),
+                  "chaos tests of kv_server under the supervisor", 60,
                   output="out/chaos"),
     "chaos-asan": Part(lambda length: chaos(length, "--build", "asan"),
                        "chaos tests with AddressSanitizer", 20, output="out/chaos"),

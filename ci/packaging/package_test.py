@@ -218,7 +218,7 @@ class PackageTest(unittest.TestCase):
         done = self.expect(0, "raftproof", "chaos", "--for", "2s", "--seed",
                            "1", "--faults", "reset")
         self.assertNotRegex(done.stdout, CHECKOUT_COMMAND)
-        self.assertEqual(self.report("out/chaos")["trials"], 1)
+        self.assertEqual(self.report("out/chaos")["own_counts"]["Trials"], 1)
 
     def test_chaos_tests_a_described_server(self):
         if reason := why_not_supervised(self.prefix / "bin/kv_server"):

@@ -9,12 +9,13 @@ from harness.support import pipes
 from harness.support.command_line import HELP_FLAGS
 
 DESCRIPTION = f"""\
-Tests the library, a state machine or another Raft under random faults, and
-records the violations and the coverage in a store. In a checkout, it first builds whatever is missing.
+Tests the library, a state machine, another Raft or a server under random faults,
+and records the violations and the coverage in a store. In a checkout, it first builds whatever is missing.
 
     {called.CAMPAIGN} --for 10m
     {called.CAMPAIGN} --program ./bank
     {called.CAMPAIGN} --subject ./adapter
+    {called.CAMPAIGN} --server mine.py
 
 Modes (each has its own --help):
     batch     search for violations until the time is up (the default)

@@ -71,7 +71,7 @@ def restore_records(store, program, say):
     statuses = {}
     for name in losses.without_record(store, store.falls()):
         for path in store.exhibits(name):
-            if path.suffix != ".textproto":
+            if path.suffix != program.trace_suffix:
                 store.add_input(name.rpartition("-")[0], path.read_bytes(), UNSORTED)
             elif fell := fell_in(program, path):
                 fell.signature = occurrences.with_name(fell.signature, name)

@@ -9,6 +9,7 @@ from harness.support.paths import ROOT
 
 RAFTPROOF = installation.command("raftproof")
 CAMPAIGN = installation.command("campaign")
+CHAOS = installation.command("chaos")
 
 
 def from_here(command: str) -> str:

@@ -208,6 +208,40 @@ class Campaign:
                         until_violation=not self.fallen)
         self.slices[slot] = Slice(engine, budget, self.work / f"slot-{slot}")
 
+    def account(self, engine, used, seconds, outcome, cut_short=False):
+        """Records what an engine did with the seeds `used`. Returns its violations' names."""
+        seen, new = sightings.changes(self.known, outcome.seen)
+        self.known = sightings.join(self.known, seen)
+        names = self.keep_falls(engine, outcome.falls, outcome.actions)
+        self.actions_on[engine.backend] += outcome.actions
+        if what := "a fuzz target" if engine.target else engine.programs and "a property":
+            outcome.ineffective = dict.fromkeys(self.plan.settings, f"{what} draws its own settings")
+        outside = outcome.outside or not all(one.inside_atlas for one in outcome.falls)
+        self.went_outside |= outside
+        runs_ended = collections.Counter()
+        for name, violation in zip(names, outcome.falls):
+            if violation.kind == "schedule":
+                runs_ended[name] += violation.times - violation.in_calls
+        line = self.note(
+            "slice", engine=engine.name, seeds=used,
+            seconds=round(seconds, 3), runs=outcome.runs,
+            actions=outcome.actions, new=new + outcome.new,
+            replays=outcome.replays, edges=outcome.edges,
+            known=[len(self.known)], looked=outcome.looked,
+            seen=seen, fell=names,
+            milestones=outcome.milestones, could=outcome.could,
+            backend=outcome.backend or engine.backend, ignored=list(outcome.ignored),
+            missing_inputs=outcome.missing_inputs,
+            committed=outcome.committed, undecided=outcome.undecided,
+            incomplete=list(outcome.incomplete), idle=outcome.idle,
+            ineffective=outcome.ineffective, doubt=outcome.doubt, ended=runs_ended,
+            histories=outcome.histories, calls=outcome.calls, states=outcome.states,
+            models=outcome.models, outside=outside, state_machine=outcome.state_machine,
+            cut_short=cut_short, counts=outcome.counts,
+            died=int(bool(outcome.died)))
+        runs.add_engine(self.rows, line)
+        return names
+
     def end_slice(self, slot):
         """Keeps what it found, and then notes that it is done."""
         ended = self.slices.pop(slot)
@@ -220,36 +254,8 @@ class Campaign:
         first, claimed_end = ended.budget.seeds
         end = claimed_end if outcome.end is None else outcome.end
         self.next_seed[slot] = max(end, first), self.next_seed[slot][1]
-        seen, new = sightings.changes(self.known, outcome.seen)
-        self.known = sightings.join(self.known, seen)
-        names = self.keep_falls(ended.engine, outcome.falls, outcome.actions)
-        self.actions_on[ended.engine.backend] += outcome.actions
-        if what := "a fuzz target" if ended.engine.target else ended.engine.programs and "a property":
-            outcome.ineffective = dict.fromkeys(self.plan.settings, f"{what} draws its own settings")
-        outside = outcome.outside or not all(one.inside_atlas for one in outcome.falls)
-        self.went_outside |= outside
-        runs_ended = collections.Counter()
-        for name, violation in zip(names, outcome.falls):
-            if violation.kind == "schedule":
-                runs_ended[name] += violation.times - violation.in_calls
-        line = self.note(
-            "slice", engine=ended.engine.name, seeds=[first, end],
-            seconds=round(seconds, 3), runs=outcome.runs,
-            actions=outcome.actions, new=new + outcome.new,
-            replays=outcome.replays, edges=outcome.edges,
-            known=[len(self.known)], looked=outcome.looked,
-            seen=seen, fell=names,
-            milestones=outcome.milestones, could=outcome.could,
-            backend=outcome.backend or ended.engine.backend, ignored=list(outcome.ignored),
-            missing_inputs=outcome.missing_inputs,
-            committed=outcome.committed, undecided=outcome.undecided,
-            incomplete=list(outcome.incomplete), idle=outcome.idle,
-            ineffective=outcome.ineffective, doubt=outcome.doubt, ended=runs_ended,
-            histories=outcome.histories, calls=outcome.calls, states=outcome.states,
-            models=outcome.models, outside=outside, state_machine=outcome.state_machine,
-            cut_short=bool(ended.finishing and not outcome.died and self.is_over()),
-            died=int(bool(outcome.died)))
-        runs.add_engine(self.rows, line)
+        names = self.account(ended.engine, [first, end], seconds, outcome,
+                             bool(ended.finishing and not outcome.died and self.is_over()))
         self.shares.spent[ended.engine.name] += seconds - ended.budget.seconds
         # The limits apply to clusters, unless the campaign has none.
         has_clusters = set(self.engines) != {CALLS}

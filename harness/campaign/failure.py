@@ -8,6 +8,7 @@ from typing import Any
 
 from harness.campaign import called, falls, wording
 from harness.campaign.acknowledged import is_listed
+from harness.campaign.engines.trials import SERVER_PLACEHOLDER
 from harness.campaign.finish import UNTOLD, in_order
 from harness.campaign.store import SUBJECT_PLACEHOLDER, Store, era_of, story_of
 from harness.campaign.subject import printable
@@ -81,7 +82,7 @@ def is_short(command: str) -> bool:
 def first_run(store: Store, record: Record) -> str:
     """The stored command, with the program and the subject of the command line."""
     command = with_local_commands(falls.sample(record)["command"]).replace(
-        SUBJECT_PLACEHOLDER, store.subject_option())
+        SERVER_PLACEHOLDER if store.has_server() else SUBJECT_PLACEHOLDER, store.subject_option())
     if store.program and command.startswith(f"{called.RAFTPROOF} "):
         return shlex.quote(store.program) + command.removeprefix(called.RAFTPROOF)
     return called.from_here(command)

@@ -45,12 +45,12 @@ def has_story(store, name):
                             if era_of(path) == era_of(shown[0]))
 
 
-def keep_minimized(store, name, era, report, short):
+def keep_minimized(store, name, original, report, short):
     """Stores the result of `minimize --out short`. Returns whether it has one."""
     if not (report and report.get("story") and short.exists()):
         return False
     story = pathlib.Path(report["story"]).read_text(errors="replace")
-    store.add_exhibit(name, short.read_bytes(), ".textproto", story, era)
+    store.add_exhibit(name, short.read_bytes(), original.suffix, story, era_of(original))
     return True
 
 
@@ -66,7 +66,7 @@ def shorten(store, tool, name, record):
             keep(data, story=hexdump(data))
             return
         report = tool.minimize(shown, short)
-        if (not keep_minimized(store, name, era_of(shown), report, short)
+        if (not keep_minimized(store, name, shown, report, short)
                 and not has_story(store, name)):  # Or every campaign tries it again.
             keep(shown.read_bytes(), shown.suffix, UNTOLD)
 

@@ -5,7 +5,7 @@ import pathlib
 from harness.campaign import finish
 from harness.campaign.engines.engine import Budget, Engine, report_in
 from harness.campaign.program import Program
-from harness.campaign.store import Store, era_of
+from harness.campaign.store import Store
 
 
 class Minimizer(Engine):
@@ -22,7 +22,7 @@ class Minimizer(Engine):
 
     def command(self, budget: Budget, folder: pathlib.Path) -> list[str]:
         words = self.program.minimize_words(self.trace, folder / finish.SHORT)
-        return [str(self.program.path), *map(str, self.program.completed(words)), "--json"]
+        return [*self.program.command_line(words), "--json"]
 
     def keep(self, folder: pathlib.Path) -> int | None:
         """Stores the result, and returns its number of actions. Without one, the
@@ -31,6 +31,5 @@ class Minimizer(Engine):
             report = report_in(folder)
         except ValueError:
             return None
-        is_kept = finish.keep_minimized(self.store, self.violation, era_of(self.trace), report,
-                                        folder / finish.SHORT)
+        is_kept = finish.keep_minimized(self.store, self.violation, self.trace, report, folder / finish.SHORT)
         return int(report["actions"]) if is_kept else None

@@ -6,6 +6,7 @@ import pathlib
 from harness.campaign import mixed_store, records, subject_name
 from harness.campaign.store import (
     LIBRARY,
+    SERVER_PREFIX,
     STATE_MACHINE,
     Refused,
     Store,
@@ -14,6 +15,8 @@ from harness.campaign.store import (
 
 
 def describe(subject: str | None, machine: str | None = None) -> str:
+    if subject and subject.startswith(SERVER_PREFIX):
+        return f"the server '{subject.removeprefix(SERVER_PREFIX)}'"
     return (f"the subject '{subject}'" if subject else
             f"the state machine '{machine}'" if machine else "Raftproof's own library")
 

@@ -65,6 +65,7 @@ class Program:
     """Raises OSError if there is none, and Refused if it is too old."""
 
     minimize_seconds: float = MINIMIZE_SECONDS // 2  # If it is to stop by itself.
+    trace_suffix, page_suffix = ".textproto", ".html"
 
     def __init__(self, path):
         self.path = pathlib.Path(path).resolve()
@@ -154,6 +155,9 @@ class Program:
     def completed(self, words):
         """A command's arguments, with those that name the code under test."""
         return words
+
+    def command_line(self, words):
+        return [str(self.path), *map(str, self.completed(words))]
 
     def run(self, *words, **options):
         """Under the name that its advice shall have."""

@@ -83,6 +83,8 @@ def fold(journal):
             run["fell"] = sorted({*run["fell"], *line["fell"]})
             if line.get("state_machine"):
                 goals.add_counts(run.setdefault("state_machine", {}), line["state_machine"])
+            if line.get("counts"):
+                goals.add_counts(run.setdefault("counts", {}), line["counts"])
             if (line["runs"] or line["actions"] or line.get("calls")) and not line.get("idle"):
                 run["searched"] = True
                 run["ineffective"][line["engine"]] = line.get("ineffective", {})

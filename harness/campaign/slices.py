@@ -78,7 +78,7 @@ class Slice:
             # A suspended campaign has not waited.
             before, self.finishing = self.finishing, time.monotonic()
             self.waited += min(self.finishing - before, 1)
-        if self.waited > BLOCKED_SECONDS:
+        if self.waited > BLOCKED_SECONDS and not self.engine.has_watchdog:
             self.blocked = True
             self.stop()
         if self.asked and time.monotonic() - self.asked > POLITE_SECONDS:

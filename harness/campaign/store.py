@@ -50,6 +50,7 @@ INPUTS = ("corpus", "incubating", "quarantine", UNSORTED)
 LIBRARY, STATE_MACHINE = "library", "state_machine"
 # Stored commands have this in place of the adapter's command.
 SUBJECT_PLACEHOLDER = "--subject COMMAND"
+SERVER_PREFIX = "--server "  # Of the name of a subject that is a described server.
 
 
 class Refused(Exception):
@@ -146,7 +147,12 @@ class Store:
     def state_machine(self):
         return stored_name(self.path, STATE_MACHINE)
 
+    def has_server(self):
+        return (self.subject() or "").startswith(SERVER_PREFIX)
+
     def subject_option(self):
+        if self.has_server():
+            return f"--server {shlex.quote(self.subject_command or 'FILE')}"
         if self.subject_command is None:
             return SUBJECT_PLACEHOLDER
         timeout = ("--reply-timeout", self.reply_timeout) if self.reply_timeout else ()
@@ -311,7 +317,7 @@ def whole_files(paths, damaged):
         elif records.digest(data := data.replace(b"\r\n", b"\n")) in path.name:
             # Git has converted the line ends. A trace replays either way, but
             # a fuzzer reads its inputs byte by byte.
-            if path.suffix != ".textproto" and os.access(path.parent, os.W_OK):
+            if path.suffix not in (".textproto", ".json") and os.access(path.parent, os.W_OK):
                 records.write_whole(path, data)
             yield path, data
         else:

@@ -54,6 +54,10 @@ def done(run):
     if run["build"].get("state_machine"):
         yield from of_state_machine(run, total)
         return
+    if "server" in run["build"]:
+        if counts := [f"{label} ({times:,})" for label, times in sorted(total["of_trials"].items(), reverse=True)]:
+            yield from fitted("In the trials", counts, 6)
+        return
     times = run["milestones"].get
     # A subject need not report its commit index.
     committed = f"{run['committed']:,} entries committed, " if run["committed"] else ""

@@ -76,12 +76,18 @@ def counts(night: list[Record]) -> Record:
     of_machine: dict[str, int] = {}
     for run in night:
         goals.add_counts(of_machine, run.get("state_machine", {}))
-    return total | {"goals": reached, "state_machine": of_machine} | {
+    of_trials: dict[str, int] = {}
+    for run in night:
+        goals.add_counts(of_trials, run.get("counts", {}))
+    return total | {"of_trials": of_trials, "goals": reached, "state_machine": of_machine} | {
         key: sum(run[key] for run in night) for key in ("committed", "undecided")}
 
 
 def own_counts(total: Record) -> dict[str, int]:
     """What a state machine or a subject went through, and its own coverage goals."""
+    if total["of_trials"]:
+        return {"Trials": total["runs"], "Histories checked for linearizability": total["histories"],
+                **{label.capitalize(): times for label, times in sorted(total["of_trials"].items())}}
     calls = {"Runs of calls alone": total["calls"]} if total["calls"] else {}
     of_machine = {name.capitalize(): times for name, times in total["state_machine"].items()}
     return {**of_machine, "Runs of clusters": total["runs"], **calls, "Entries committed": total["committed"],

@@ -5,93 +5,87 @@ import argparse
 import os
 import pathlib
 import random
-import shutil
 import sys
+import tempfile
 import time
 import traceback
 
-from harness.chaos import etcd, mixed
+from harness.chaos import flags, mixed
 from harness.chaos.faults import FAULTS
-from harness.chaos.page import write_reports
-from harness.chaos.report import UNTESTED, untested, verdict
-from harness.chaos.supervised import flags as server_flags
-from harness.chaos.supervised import search
-from harness.chaos.trial import SUBJECTS, Trial, members_of
-from harness.support import children, installation
+from harness.chaos.report import Report
+from harness.chaos.supervised import command, faults
+from harness.chaos.supervised.description import shipped_names
+from harness.chaos.supervised.errors import CannotRun
+from harness.chaos.trial import SUBJECTS, Trial
+from harness.support import children, installation, units
 from harness.support.command_line import Parser
-from harness.support.units import seconds
 
 CHAOS = installation.command("chaos")
 RAFTPROOF = installation.command("raftproof")
 DESCRIPTION = f"""Injects process, network and disk faults into clusters of real
 servers, and checks every response that their clients receive.
 
-    {CHAOS} --for 10m
-    {CHAOS} --faults kill,cut --seed 7
+    {CHAOS} --server kv_server --for 10m
     {CHAOS} --server etcd --runs 20
+    {CHAOS} --faults kill,cut --seed 7
 
-A seed determines the faults of a trial of kv_server. With --server, it determines
-the whole trial of any Linux server, and a failure is minimized and repeats
-exactly. See docs/chaos-testing.md."""
+With --server, a seed determines the whole trial of a Linux server, and a failure
+is minimized and repeats exactly. Without it, kv_server runs in real time, with
+fewer faults. See docs/chaos-testing.md."""
 EXIT_CODES = """Exit codes: 0 no violation, 1 a violation, 2 bad usage or the test
-could not run, 3 linearizability undecided or no verdict, 130 interrupted."""
+could not run, 3 inconclusive, 130 interrupted."""
 BUGS = f"""`{CHAOS} --bugs NAME,NAME` checks that these mutants are found. It has
 its own --help."""
-SUBJECT_FAULTS = {"etcd": etcd.FAULTS, "mixed": mixed.FAULTS}
 SUBJECT_NAMES = {"mixed": "kv_server and etcd's raftexample in one cluster"}
+NEED_A_SERVER = ("runs", "repeat_every", "replay", "minimize_for",
+                 "no_minimize", "stop_at")
 
 
-def fault_names(text, known=FAULTS, default=FAULTS):
-    """`kill,cut` are these, `-disk` all but that."""
-    names = [name for name in text.split(",") if name]
-    for name in names:
-        if name.lstrip("-") not in known:
-            raise argparse.ArgumentTypeError(
-                f"unknown fault '{name}'; choose from: {' '.join(known)}")
-    left_out = {name[1:] for name in names if name.startswith("-")}
-    chosen = [name for name in names if not name.startswith("-")]
-    return [name for name in chosen or default if name not in left_out]
+def add_server_flags(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument("--server", metavar="FILE",
+                        help="a Python file that describes the server, or one "
+                             f"of: {', '.join(shipped_names())}")
+    parser.add_argument("--runs", type=units.count, metavar="N",
+                        help="with --server: stop after N trials, not 1m; with "
+                             "--replay, after N nearby trials, not 100")
+    parser.add_argument("--replay", type=pathlib.Path, metavar="FILE",
+                        help="with --server: run a failing trace")
+    parser.add_argument("--minimize-for", type=units.seconds, metavar="TIME",
+                        help="with --server: the time for minimizing a failure "
+                             "(default: 2m, and none for --replay)")
+    parser.add_argument("--no-minimize", action="store_true",
+                        help="with --server: do not minimize failures")
+    parser.add_argument("--stop-at", type=units.seconds, metavar="TIME",
+                        help="with --replay: stop at this time of the timeline, "
+                             "and leave the processes to a debugger")
 
 
-def parse(arguments=None):
-    faults = "".join(f"\n  {name:10}{fault.help}"
-                     for name, fault in FAULTS.items())
+def make_parser() -> argparse.ArgumentParser:
+    listed = "".join(f"\n  {name:13}{kind.help}"
+                     for name, kind in faults.FAULTS.items())
     parser = Parser(
         CHAOS, DESCRIPTION, epilog=EXIT_CODES,
         common="--for --seed --faults --members --until-fall --out --build "
                "--server --runs --replay",
-        details=f"faults:{faults}\n\n{server_flags.EPILOG}\n\n"
-                + BUGS * installation.HAS_CHECKOUT)
+        details=f"faults:{listed}\n\nA description may add its operator's "
+                "actions. Without --server, the faults are\n"
+                f"{', '.join(FAULTS)}.\n\n" + BUGS * installation.HAS_CHECKOUT)
     parser.add_argument("kv_server", help=argparse.SUPPRESS)
     parser.add_argument("raftproof", help=argparse.SUPPRESS)
     parser.add_argument("--build", metavar="NAME",
                         help="build kv_server with asan, tsan or opt"
                         if installation.HAS_CHECKOUT else argparse.SUPPRESS)
-    parser.add_argument("--for", dest="seconds", type=seconds, metavar="TIME",
+    parser.add_argument("--for", dest="seconds", type=units.seconds,
+                        metavar="TIME",
                         help="total time, like 30s, 10m or 2h (default: 1m)")
     parser.add_argument("--seed", type=int, metavar="N",
                         help="seed of the first trial; the next uses N + 1 "
                              "(default: random)")
-    parser.add_argument("--trial", dest="round_seconds", type=seconds,
-                        metavar="TIME",
-                        help="duration of each trial (default: 1m, or with "
-                             "--server 20 election timeouts)")
-    parser.add_argument("--faults", default="", metavar="LIST",
-                        help="faults to inject, like kill,cut; --faults=-disk "
-                             "means all except disk (default: all)")
-    parser.add_argument("--pace", type=float, default=1, metavar="N",
-                        help="inject and heal faults N times as fast (default: "
-                             "1)")
+    flags.add_trial(parser)
     parser.add_argument("--subject", choices=SUBJECTS, default="kv_server",
                         metavar="NAME",
-                        help="the system under test: kv_server (default); "
-                        "etcd, as a control; or mixed, where every second "
-                        "member is etcd's raftexample")
-    parser.add_argument("--members", type=int, metavar="N",
-                        help="cluster size (default: 3, or 5 in a trial with "
-                             "the lease fault)")
-    parser.add_argument("--clients", type=int, default=5, metavar="N",
-                        help="number of concurrent clients (default: 5)")
+                        help="the system under test: kv_server (default), or "
+                        "mixed, where every second member is etcd's raftexample")
     parser.add_argument("--until-fall", action="store_true",
                         help="stop at the first violation")
     parser.add_argument("--record", action="store_true",
@@ -102,9 +96,27 @@ def parse(arguments=None):
                              "(default: out/chaos)",
                         default=pathlib.Path(
                             os.environ.get("TEST_TMPDIR", "out"), "chaos"))
-    server_flags.add(parser)
+    add_server_flags(parser)
     if not installation.HAS_CHECKOUT:  # In a checkout, ci/chaos handles it.
         parser.add_argument("--bugs", help=argparse.SUPPRESS)
+    return parser
+
+
+def check_real_time(parser: argparse.ArgumentParser,
+                    options: argparse.Namespace) -> None:
+    options.seconds = options.seconds or 60
+    options.round_seconds = min(options.round_seconds or 60, options.seconds)
+    if options.record and options.subject != "kv_server":
+        parser.error("--record works only with --subject kv_server")
+    known = mixed.FAULTS if options.subject == "mixed" else FAULTS
+    try:
+        options.faults = faults.select(options.faults, known, known)
+    except CannotRun as error:
+        parser.error(f"{error}. `--server kv_server` has more faults")
+
+
+def parse(arguments=None):
+    parser = make_parser()
     options = parser.parse_args(arguments)
     if not installation.HAS_CHECKOUT:
         for name, given in (("--bugs", options.bugs is not None),
@@ -113,41 +125,22 @@ def parse(arguments=None):
             if given:
                 parser.exit(
                     2, f"{CHAOS}: {installation.needs_checkout(name)}\n")
-    options.members_given = options.members is not None
-    if not options.members_given:
-        options.members = 3
-    if options.members < 1 or options.clients < 1:
-        parser.error("--members and --clients must be at least 1")
-    if not options.pace > 0:
-        parser.error("--pace must be greater than 0")
+    for name in NEED_A_SERVER if options.server is None else ():
+        if getattr(options, name):
+            parser.error(f"--{name.replace('_', '-')} needs --server")
+    if options.stop_at and not options.replay:
+        parser.error("--stop-at needs --replay")
+    if options.minimize_for and options.no_minimize:
+        parser.error("--minimize-for contradicts --no-minimize")
+    flags.check_trial(parser, options)
     if options.seed is None:
         options.seed = random.SystemRandom().randrange(10**6)
-    server_flags.check(parser, options)
-    if options.server is not None:
-        return options
-    try:
-        options.faults = fault_names(options.faults)
-    except argparse.ArgumentTypeError as error:
-        parser.error(f"argument --faults: {error}")
-    options.seconds = options.seconds or 60
-    options.round_seconds = min(options.round_seconds or 60, options.seconds)
-    if options.record and options.subject != "kv_server":
-        parser.error("--record works only with --subject kv_server")
-    if options.subject == "etcd":
-        options.kv_server = shutil.which("etcd")
-        if not options.kv_server:
-            parser.error("--subject etcd needs etcd on PATH (the Debian "
-                         "package etcd-server)")
-    known = SUBJECT_FAULTS.get(options.subject, FAULTS)
-    options.unsupported = [name for name in options.faults if name not in known]
-    options.faults = [name for name in options.faults if name in known]
-    if "renew" in options.faults and not shutil.which("openssl"):
-        parser.error("the fault renew needs openssl on PATH: install it, or "
-                     "pass --faults=-renew")
-    if not options.faults:
-        parser.error("--faults selects none of the faults that "
-                     f"{options.subject} supports: "
-                     f"{' '.join(known)}")
+    if options.server is None:
+        check_real_time(parser, options)
+    elif (options.record or options.subject != "kv_server"
+          or options.build in ("asan", "tsan")):
+        parser.error("--server works without --record, --subject and "
+                     "sanitizers")
     return options
 
 
@@ -163,14 +156,12 @@ def again(options, seed):
         chosen += f" --build {options.build}"
     length = f"{options.round_seconds:g}s"
     return (f"{CHAOS} --seed {seed} --for {length} --trial {length} --members "
-            f"{members_of(options, seed)} --clients {options.clients}{chosen}")
+            f"{options.members} --clients {options.clients}{chosen}")
 
 
 def tell(options, result):
-    if not result.fell and not result.undecided:
-        return
-    print(f"failed: seed {result.seed}: "
-          f"{result.fell or 'linearizability is undecided'}")
+    print(f"failed: seed {result.seed}: {result.failure}" if result.failure else
+          f"no verdict: seed {result.seed}: linearizability is undecided")
     kept = options.out / str(result.seed)
     print(f"  logs, data and history: {kept}/")
     if options.record:
@@ -179,51 +170,54 @@ def tell(options, result):
     print(f"  rerun: {again(options, result.seed)}", flush=True)
 
 
-def run(options):
-    """Runs all trials. Returns the exit code."""
-    results = []
-    options.out.mkdir(parents=True, exist_ok=True)
-    if options.unsupported:
-        print(f"not injected, because --subject {options.subject} does not "
-              f"support them: {' '.join(options.unsupported)}")
-    try:
-        for result in trials(options):
-            results.append(result)
-            tell(options, result)
-            write_reports(results, options.out, lambda seed: again(options, seed),
-                          SUBJECT_NAMES.get(options.subject, options.subject))
-            line = verdict(results)
-            if result.fell and options.until_fall:
-                break
-    except KeyboardInterrupt:
-        print("interrupted")
-        if results:
-            print(line)
-        return 130
-    print(f"report: {options.out / 'report.html'}")
-    for kind in untested(results):
-        print(f"failed: {UNTESTED.format(kind)}")
-    print(line)
-    return (1 if any(result.fell for result in results) or untested(results)
-            else 3 if any(result.undecided for result in results) else 0)
-
-
-def trials(options):
+def run_in_real_time(options: argparse.Namespace, report: Report) -> None:
     end = time.monotonic() + options.seconds
     seed = options.seed
     while seed == options.seed or time.monotonic() < end:
         print(f"seed {seed}", flush=True)
-        yield Trial(options, seed, lambda line: print(line, flush=True)).run()
+        trial = Trial(options, seed, lambda line: print(line, flush=True))
+        result = trial.run()
+        report.add(result)
+        if result.failure or result.undecided:
+            tell(options, result)
+        if result.failure:
+            report.show(result.signature, trial.account(), again(options, seed),
+                        trial.directory / "history.html")
+            if options.until_fall:
+                return
         seed += 1
+
+
+def run(options: argparse.Namespace) -> int:
+    """Returns the exit code. Raises CannotRun."""
+    options.out.mkdir(parents=True, exist_ok=True)
+    subject = options.server or SUBJECT_NAMES.get(options.subject,
+                                                  options.subject)
+    with tempfile.TemporaryDirectory(prefix="running-",
+                                     dir=options.out) as name:
+        scratch = pathlib.Path(name)
+        report = Report(options.out, scratch, subject, options.seed,
+                        sys.argv[3:])
+        try:
+            if options.server is None:
+                run_in_real_time(options, report)
+            else:
+                command.run(options, scratch, report)
+        except KeyboardInterrupt:
+            print("interrupted")
+            return report.finish(interrupted=True) if report.trials else 130
+        return report.finish(interrupted=False)
 
 
 def main():
     options = parse()
-    if options.server is not None:
-        return search.run(options)
     if options.subject == "mixed":
         mixed.isolate()
-    return run(options)
+    try:
+        return run(options)
+    except (CannotRun, OSError) as error:
+        print(f"{CHAOS}: {error}", file=sys.stderr)
+        return 2
 
 
 if __name__ == "__main__":

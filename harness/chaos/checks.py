@@ -1,15 +1,12 @@
 """What must be true of a cluster when all faults are over."""
 
-import functools
 import itertools
 
-from harness.chaos import messages
 from harness.chaos.clients import KEYS
 from harness.chaos.kv_store import LISTED_MAX
 from raft.example.kv_server.processes import await_that
 
 ASKED_AGAIN = 10  # Each time of any member.
-NO_COMMAND = b"\x0f"
 
 
 def write_all(cluster, store):
@@ -17,15 +14,6 @@ def write_all(cluster, store):
     would pass every other check."""
     for member in cluster.serving():
         store.write(member, f"through/{member}")
-
-
-def renewed(cluster):
-    """With TLS, each member presents its newest certificate on both ports."""
-    for member in cluster.all() if cluster.authority else ():
-        for port in (cluster.ports[member], cluster.listens[member]):
-            await_that(
-                f"member {member} presents its renewed certificate",
-                functools.partial(cluster.authority.is_newest_at, member, port))
 
 
 def remembered(store, sleeper):
@@ -88,29 +76,3 @@ def nothing_lost(pairs, clients):
     if lost:
         raise AssertionError(f"acknowledged writes are lost: {len(lost)}, "
                              f"including {lost[0]}")
-
-
-def stops_at_a_bad_entry(cluster):
-    """An entry that cannot be applied stops who comes to it, and nobody shows
-    the write behind it. This is the end of the cluster; not of each member, for
-    the last ones may never hear that the entry is committed."""
-    members = cluster.running()
-    if len(members) < 2:  # Nobody takes a message in its own name.
-        return
-
-    def ended():
-        if leader := cluster.leads():
-            other = next(member for member in members if member != leader)
-            messages.post(cluster, messages.PROPOSAL, other, leader,
-                          entries=[NO_COMMAND, messages.put("/behind")])
-        for member in members:
-            answer = cluster.ask(member, "GET", "/-/kv/behind?level=stale")
-            if answer and answer[0] == 200:
-                raise AssertionError(f"member {member} continued past an entry "
-                                     "that cannot be applied")
-        return [member for member in members if not cluster.runs(member)]
-    for member in await_that("an invalid entry stops a member", ended):
-        if (code := cluster.processes[member].returncode) != 1:
-            raise AssertionError(f"after an invalid entry, member {member} "
-                                 f"exited with code {code} instead of 1: "
-                                 f"{cluster.last_words(member)}")

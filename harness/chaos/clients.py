@@ -3,7 +3,6 @@
 import collections
 import random
 import threading
-import time
 
 KEYS = 4  # Few, so that clients meet.
 
@@ -23,7 +22,7 @@ class Client(threading.Thread):
         self.sequence = 0
         self.seen = {}
         self.outcomes = collections.Counter()
-        self.times = []  # When calls were answered, for the report.
+        self.responses = 0
         self.once = {}   # Keys of its own, and what became of the write.
         self.error = None  # What has ended it before its time.
 
@@ -66,5 +65,4 @@ class Client(threading.Thread):
 
     def note(self, does, state):
         self.outcomes[does, state] += 1
-        if state != "unknown":
-            self.times.append(time.monotonic())
+        self.responses += state != "unknown"

@@ -8,7 +8,6 @@ import json
 import time
 
 from harness.chaos.values import name_of, value_of
-from raft.example.kv_server.processes import await_that
 
 GIVE_UP_SECONDS = 8  # After this a client takes what it does not know as so.
 PATIENCE_SECONDS = 3
@@ -40,9 +39,7 @@ class KvStore:
     def call(self, client, does, key, argument, new):
         """Returns ok, fail or unknown, and what was read."""
         if does == "r":
-            leased = self.members.lease_client and client.random.random() < 0.5
-            target = f"{key}?level=lease" if leased else key
-            answer = self.ask(client, "GET", target, None, {})
+            answer = self.ask(client, "GET", key, None, {})
         else:
             headers = self.session(client)
             if does == "cas":
@@ -82,14 +79,14 @@ class KvStore:
         again = method == "GET" or bool(self.session(client))
         give_up = time.monotonic() + GIVE_UP_SECONDS
         while time.monotonic() < give_up:
-            member = client.random.choice(self.members.offered())
+            member = client.random.choice(self.members.serving())
             answer = self.members.ask(member, method, f"/-/kv/{key}", body,
                                       headers, patience=PATIENCE_SECONDS)
             if answer and "Raft-Index" in answer[1]:
                 self.position = int(answer[1]["Raft-Index"])
             if answer and answer[0] in definite_statuses(method, headers):
                 return answer
-            if answer and answer[0] not in (503, 504, 507):
+            if answer and answer[0] not in (503, 504):
                 raise AssertionError(f"{method} {key} returned status "
                                      f"{answer[0]}: {answer[2]!r}")
             if not again and (answer is None or answer[0] == 504):
@@ -99,11 +96,8 @@ class KvStore:
 
     def write(self, member, key):
         """Through that member, until it is acknowledged."""
-        def put():
-            answer = self.members.retry("PUT", f"/-/kv/{key}", b"calm",
-                                        members=[member])
-            return answer[0] != 507 and answer  # Its disk was just healed.
-        status, _, body = await_that(f"member {member} has room", put)
+        status, _, body = self.members.retry("PUT", f"/-/kv/{key}", b"calm",
+                                             members=[member])
         if status != 204:
             raise AssertionError(f"PUT {key} returned status {status}: "
                                  f"{body!r}")

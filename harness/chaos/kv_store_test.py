@@ -14,8 +14,8 @@ RECORDED = {("r", 200): "ok", ("r", 404): "ok", ("w", 204): "ok",
 
 
 def store_that_returns(status):
-    members = mock.Mock(lease_client=None)
-    members.offered.return_value = [1]
+    members = mock.Mock()
+    members.serving.return_value = [1]
     members.ask.return_value = status, {}, value_of("2.1")
     members.retry = members.ask
     return KvStore(members)

@@ -14,8 +14,7 @@ from harness.chaos.kv_store import KvStore
 from harness.chaos.members import Members
 from harness.support.loopback import bring_up_loopback
 
-FAULTS = ("kill", "pause", "restart", "handover", "cut", "oneway", "delay",
-          "slow", "reset", "close", "stranger")
+FAULTS = ("kill", "pause", "cut", "oneway", "reset")
 # With raftexample's tick, so that either kind wins elections.
 FLAGS = ("--compat=raftexample", "--segment-bytes", "20000", "--timeout", "2000")
 PROGRAM = os.path.abspath("out/interop/raftexample")  # ci/chaos builds it.
@@ -52,10 +51,6 @@ class MixedMembers(Members):
                 [PROGRAM, "--id", str(member), "--port", str(self.ports[member]),
                  "--cluster", ",".join(peers.values())], cwd=self.directory,
                 stdout=log, stderr=log, stdin=subprocess.DEVNULL)
-
-    def hand_over(self, member):
-        self.ask(self.serving()[0], "POST", f"/-/members/{member}/lead",
-                 patience=3)
 
     def leads(self):
         """Whom one of ours takes for the leader: raftexample does not say."""

@@ -38,8 +38,6 @@ class Nemesis:
     def strike(self, step):
         fault = FAULTS[step.fault]
         lasts = step.lasts * fault.seconds
-        if fault.alone:
-            self.calm()
         done = fault.strike(self.cluster, step.seed)
         if done is None:
             return
@@ -64,11 +62,9 @@ class Nemesis:
             time.sleep(min(left, CHECK_SECONDS))
 
     def calm(self):
-        """Ends all faults. Then somebody must lead, and what was begun must
-        come to its end."""
+        """Ends all faults. Then somebody must lead."""
         while self.ends:
             heapq.heappop(self.ends)[2]()
-        self.cluster.heal()
         kills = sum(self.cluster.kills.values())
         self.say(f"      heal all faults and wait for a leader; {kills} kills "
                  f"and {self.progress()} so far")
@@ -77,4 +73,3 @@ class Nemesis:
             self.cluster.check()
             return self.cluster.leads()
         await_that("a leader after all faults are healed", quiet)
-        self.cluster.settle()

@@ -1,29 +1,23 @@
 #!/usr/bin/env python3
 """The parts of chaos, each without a cluster."""
 
-import collections
 import contextlib
+import io
 import itertools
-import json
 import os
 import pathlib
 import socket
 import tempfile
 import threading
-import time
 import unittest
-import xml.etree.ElementTree as xml
 
-from harness.chaos import chaos, leftovers, messages
+from harness.chaos import chaos, leftovers
 from harness.chaos.faults import FAULTS
 from harness.chaos.history import History
-from harness.chaos.page import write_page
 from harness.chaos.ports import Ports
 from harness.chaos.proxies import Proxies
-from harness.chaos.report import (POWER_LOSSES_ENOUGH, untested, write_json,
-                                  write_junit)
 from harness.chaos.schedule import CALM, steps
-from harness.chaos.trial import Result, faults_of, members_of
+from harness.chaos.supervised import faults
 from harness.chaos.values import name_of, value_of
 
 HEAD = b"GET /raft/stream HTTP/1.1\r\nX-Server-From: 2\r\n\r\n"
@@ -48,39 +42,18 @@ class ScheduleTest(unittest.TestCase):
 class OptionsTest(unittest.TestCase):
 
     def test_faults_are_named_or_left_out(self):
-        self.assertEqual(chaos.fault_names("kill,cut"), ["kill", "cut"])
-        self.assertEqual(chaos.fault_names("-disk"),
-                         [name for name in FAULTS if name != "disk"])
-        with self.assertRaisesRegex(Exception, "unknown fault 'fire'"):
-            chaos.fault_names("kill,fire")
+        for text, chosen in (("kill,cut", ["kill", "cut"]),
+                             ("-power", [name for name in FAULTS if name != "power"])):
+            self.assertEqual(chaos.parse(["a", "b", f"--faults={text}"]).faults, chosen)
 
-    def test_a_subject_has_the_faults_that_it_survives(self):
-        options = chaos.parse(["a", "b", "--subject", "mixed", "--faults",
-                               "cut,replace"])
-        self.assertEqual(options.faults, ["cut"])
-        self.assertEqual(options.unsupported, ["replace"])
+    def test_a_fault_that_the_subject_lacks_is_refused(self):
+        for words in ["--faults=wipe"], ["--subject=mixed", "--faults=cut,power"]:
+            with contextlib.redirect_stderr(io.StringIO()) as errors, self.assertRaises(SystemExit):
+                chaos.parse(["a", "b", *words])
+            self.assertIn("unknown fault", errors.getvalue())
 
-    def test_every_fourth_trial_has_leases_and_five_members(self):
-        options = chaos.parse(["a", "b"])
-        self.assertEqual([seed for seed in range(8)
-                          if "lease" in faults_of(options, seed)], [2, 6])
-        self.assertEqual([members_of(options, seed) for seed in (1, 2)], [3, 5])
-        self.assertIn("--members 5", chaos.again(options, 2))
-
-    def test_every_fourth_trial_has_tls_and_no_fault_that_reads_messages(self):
-        options = chaos.parse(["a", "b"])
-        self.assertEqual([seed for seed in range(8)
-                          if "renew" in faults_of(options, seed)], [3, 7])
-        self.assertEqual([seed for seed in range(8)
-                          if "cut" not in faults_of(options, seed)], [3, 7])
-        options = chaos.parse(["a", "b", "--faults", "renew,kill"])
-        self.assertEqual(faults_of(options, 0), ["renew", "kill"])
-
-    def test_a_short_list_of_faults_has_leases_in_every_trial(self):
-        options = chaos.parse(["a", "b", "--faults", "lease,kill", "--members",
-                               "3"])
-        self.assertEqual(faults_of(options, 1), ["lease", "kill"])
-        self.assertEqual(members_of(options, 1), 3)
+    def test_each_fault_exists_under_the_supervisor(self):
+        self.assertLessEqual(FAULTS.keys(), faults.FAULTS.keys())
 
     def test_a_trial_can_be_repeated_as_it_says(self):
         options = chaos.parse(["a", "b", "--for", "1h", "--trial", "5m",
@@ -102,18 +75,6 @@ class ValuesTest(unittest.TestCase):
         for bad in (b"", b"1.1", b"1.1.y", value_of("1.3") + b"x", b"\xff"):
             with self.assertRaises(AssertionError):
                 name_of(bad)
-
-
-class MessagesTest(unittest.TestCase):
-
-    def test_a_message_is_known_by_its_kind_and_its_ends(self):
-        vote = messages.VOTE_ANSWER
-        said = bytes.fromhex("0000000000000009 0806 1001 1802 20ac02")
-        self.assertEqual(messages.message(vote, 2, 1, term=300), said[8:])
-        self.assertEqual(messages.term_in(said, vote, 2, 1), 300)
-        self.assertIsNone(messages.term_in(said[:-1], vote, 2, 1))
-        self.assertIsNone(messages.term_in(said, vote, 1, 2))
-        self.assertIsNone(messages.term_in(said, messages.SNAPSHOT, 2, 1))
 
 
 class HistoryTest(unittest.TestCase):
@@ -176,12 +137,6 @@ class ProxiesTest(unittest.TestCase):
             heard += self.client.recv(1000)
         return heard
 
-    def echo_seconds(self):
-        began = time.monotonic()
-        self.client.sendall(b"abc")
-        self.assertEqual(self.hear(3), b"ABC")
-        return time.monotonic() - began
-
     def test_what_is_cut_comes_when_the_cut_is_over(self):
         for pair in ((2, 1), (1, 2)):
             self.proxies.links[pair].cut = True
@@ -190,24 +145,8 @@ class ProxiesTest(unittest.TestCase):
             with self.assertRaises(TimeoutError):
                 self.client.recv(1)
             self.client.settimeout(10)
-            self.proxies.heal()
+            self.proxies.links[pair].cut = False
             self.assertEqual(self.hear(3), b"ABC")
-
-    def test_a_slow_link_takes_its_time(self):
-        self.proxies.links[2, 1].speed = 10
-        self.assertGreaterEqual(self.echo_seconds(), 0.3)
-        self.proxies.heal()
-        self.assertLess(self.echo_seconds(), 5)
-
-    def test_a_slow_close_is_silence_and_then_an_end(self):
-        self.proxies.links[1, 2].lingers = True
-        self.proxies.hang_up(1)
-        self.client.settimeout(0.3)
-        with self.assertRaises(TimeoutError):
-            self.client.recv(1)
-        self.client.settimeout(10)
-        self.proxies.heal()
-        self.assertEqual(self.client.recv(1), b"")
 
     def test_a_reset_is_an_error(self):
         self.proxies.reset(2)
@@ -225,59 +164,6 @@ class LeftoversTest(unittest.TestCase):
             self.assertEqual(leftovers.kind(file, 400), "holes")
             file.write_bytes(b"rec" + b"\0" * 200)
             self.assertEqual(leftovers.kind(file, 400), "torn records")
-
-
-class ReportTest(unittest.TestCase):
-
-    def setUp(self):
-        scratch = tempfile.TemporaryDirectory(dir=os.environ.get("TEST_TMPDIR"))
-        self.addCleanup(scratch.cleanup)
-        self.file = pathlib.Path(scratch.name, "report")
-        numbers = collections.Counter(
-            {"kill -9": 3}), collections.Counter({("r", "ok"): 2})
-        self.results = [
-            Result(seed, seconds=10, fell=fell, faults=collections.Counter(),
-                   kills=numbers[0], leftovers=collections.Counter(),
-                   calls=numbers[1], events=[(1.0, "kill <1>")], answers=[2.0])
-            for seed, fell in ((7, ""), (8, "two & two"))]
-
-    def test_machines_read_what_fell(self):
-        write_json(self.results, self.file)
-        numbers = json.loads(self.file.read_text())
-        self.assertEqual(numbers["kills"], {"kill -9": 6})
-        self.assertEqual(numbers["fell"], [{"seed": 8, "what": "two & two"}])
-        write_junit(self.results, self.file, lambda seed: f"again {seed}")
-        suite = xml.parse(self.file).getroot()
-        self.assertEqual(suite.get("failures"), "1")
-        self.assertIn("again 8", suite.find(".//failure").text)
-
-    def test_a_disk_that_forgets_too_little_is_named(self):
-        self.assertEqual(untested(self.results), [])
-        self.results[0].kills = collections.Counter(
-            {"power losses": POWER_LOSSES_ENOUGH})
-        self.results[0].leftovers = collections.Counter({"holes": 1})
-        self.assertEqual(untested(self.results),
-                         ["torn records", "missing names"])
-
-    def test_the_page_needs_nothing_else(self):
-        write_page(self.results, self.file, "one fell",
-                   lambda seed: f"again {seed}")
-        text = self.file.read_text()
-        self.assertIn("two &amp; two", text)
-        self.assertIn("kill &lt;1&gt;", text)
-        self.assertNotIn("http", text)
-        self.assertLess(text.index("Seed 8"), text.index("Seed 7"))
-        self.assertEqual(text.count('class="mark"'), 2)
-
-    def test_the_page_fails_if_the_disk_forgets_too_little(self):
-        passed = self.results[:1]
-        write_page(passed, self.file, "", str)
-        self.assertNotIn("Failed", self.file.read_text())
-        passed[0].kills = collections.Counter(
-            {"power losses": POWER_LOSSES_ENOUGH})
-        write_page(passed, self.file, "", str)
-        self.assertIn('"verdict"><span class="badge red">Failed',
-                      self.file.read_text())
 
 
 if __name__ == "__main__":

@@ -2,7 +2,6 @@
 
 import asyncio
 import collections
-import random
 import socket
 import struct
 
@@ -18,13 +17,10 @@ class Half(asyncio.Protocol):
         self.transport = None
         self.other = None
         self.link = None
-        self.held = collections.deque()  # Pieces, each with its time.
+        self.held = collections.deque()
         self.held_bytes = 0
-        self.due = 0        # Of the last piece: they stay in their order.
         self.ended = False  # Nothing more comes.
         self.waits = False  # It will be looked at again.
-        # Each connection is late in its own way: so they overtake one another.
-        self.lateness = random.random()
 
     def join(self, other, link):
         """From now on it is known where all goes."""
@@ -35,12 +31,7 @@ class Half(asyncio.Protocol):
         self.transport = transport
 
     def data_received(self, data):
-        now = asyncio.get_running_loop().time()
-        if self.link:
-            self.due = max(self.due, now + self.link.delay * self.lateness)
-            if self.link.speed:
-                self.due += len(data) / self.link.speed
-        self.held.append((self.due, data))
+        self.held.append(data)
         self.held_bytes += len(data)
         if self.held_bytes > HELD_BYTES_MAX:
             self.transport.pause_reading()
@@ -55,15 +46,11 @@ class Half(asyncio.Protocol):
         loop = asyncio.get_running_loop()
         if self.other.transport.is_closing():
             self.held.clear()
-        while self.held and self.held[0][0] <= loop.time():
-            if self.link.cut:
-                break
-            _, data = self.held.popleft()
+        while self.held and not self.link.cut:
+            data = self.held.popleft()
             self.held_bytes -= len(data)
             self.other.transport.write(data)
-            if listener := self.link.listener:
-                listener(data)
-        if self.held or (self.ended and self.link.lingers):
+        if self.held:
             self.waits = True
             loop.call_later(LOOK_SECONDS, self.pass_on)
         elif self.ended:

@@ -1,5 +1,5 @@
-"""Proxies on loopback between the members of a cluster, which cut, delay, slow
-down, close and reset what goes from one to another.
+"""Proxies on loopback between the members of a cluster, which cut and reset
+what goes from one to another.
 
 A member is reached through one proxy by all others. Who dials says who it is
 in the first request, as the field's peer protocol has it (X-Server-From).
@@ -14,24 +14,13 @@ from harness.chaos.proxied import Half
 
 HEAD_BYTES_MAX = 65536
 SENDER = re.compile(rb"\r\nx-server-from: *(\w+)\r\n", re.IGNORECASE)
-IDS = re.compile(r"^(x-etcd-cluster-id|x-raftproof-identity): *(.*?)\r?$",
-                 re.IGNORECASE | re.MULTILINE)
 
 
 class Link:
     """What happens to bytes on their way from one member to another."""
 
     def __init__(self):
-        self.listener = None  # Called with the bytes that have gone through.
-        # The headers with which the sender last identified itself on this link.
-        self.ids = {}
-        self.heal()
-
-    def heal(self):
         self.cut = False
-        self.delay = 0.0   # At most, in seconds; each connection has its own.
-        self.speed = None  # In bytes per second; None: as fast as it goes.
-        self.lingers = False  # The end of a connection is not passed on.
 
 
 class Dialled(Half):
@@ -48,7 +37,7 @@ class Dialled(Half):
     def data_received(self, data):
         if self.head is not None:
             self.head += data
-            if b"\r\n\r\n" not in self.head and not self.proxies.opaque:
+            if b"\r\n\r\n" not in self.head:
                 if len(self.head) > HEAD_BYTES_MAX:
                     self.transport.abort()
                 return
@@ -56,9 +45,6 @@ class Dialled(Half):
             head = data.partition(b"\r\n\r\n")[0] + b"\r\n"
             sender = SENDER.search(head)
             source = sender and self.proxies.names.get(sender[1].decode())
-            if ids := IDS.findall(head.decode("latin-1")):  # A probe has none.
-                self.proxies.links[source, self.target].ids = {
-                    name.lower(): value for name, value in ids}
             asyncio.get_running_loop().create_task(self.dial(source))
         super().data_received(data)
 
@@ -89,7 +75,6 @@ class Proxies(threading.Thread):
         self.names = {}  # Members, by what they call themselves.
         self.open = {}   # The connections, each with the members at its ends.
         self.servers = []
-        self.opaque = False  # With TLS, the sender of a connection is unknown.
         self.loop = asyncio.new_event_loop()
         self.start()
 
@@ -104,9 +89,9 @@ class Proxies(threading.Thread):
         self.loop.run_until_complete(asyncio.sleep(0))
         self.loop.close()
 
-    def add(self, member, port, target_port, name=None):
+    def add(self, member, port, target_port):
         """Whoever dials `port` reaches `target_port`, where `member` is."""
-        self.names[name or f"{member:x}"] = member
+        self.names[f"{member:x}"] = member
         serving = self.loop.create_server(
             lambda: Dialled(self, member, target_port), "127.0.0.1", port)
         self.servers.append(
@@ -119,19 +104,6 @@ class Proxies(threading.Thread):
                 if member in ends:
                     half.reset()
         self.loop.call_soon_threadsafe(in_loop)
-
-    def hang_up(self, member):
-        """Closes the side of `member` of all its connections."""
-        def in_loop():
-            for half, ends in list(self.open.items()):
-                if member in ends:
-                    side = half.other if half.target == member else half
-                    side.transport.close()
-        self.loop.call_soon_threadsafe(in_loop)
-
-    def heal(self):
-        for link in list(self.links.values()):
-            link.heal()
 
     def close(self):
         self.loop.call_soon_threadsafe(self.loop.stop)

@@ -1,100 +1,75 @@
-"""What came of all trials, for machines: JSON and JUnit."""
+"""Records trials as a campaign with a temporary store, for its verdict and its reports."""
 
-import collections
-import json
-import xml.etree.ElementTree as xml
+import os
+import pathlib
+import time
+from typing import Any
 
+from harness.campaign import falls, summary, verdict
+from harness.campaign.campaign import Campaign, Plan
+from harness.campaign.commands.report_command import FORMS, write_forms
+from harness.campaign.engines.trials import Result, Trials, outcome_of
+from harness.campaign.report.overview import overview
+from harness.campaign.store import Store
 
-def total(results, field):
-    return dict(sum((getattr(result, field) for result in results),
-                    collections.Counter()))
-
-
-LEFTOVERS = ("holes", "torn records", "missing names")
-# So many power losses leave each of them, or the disk forgets too little.
-POWER_LOSSES_ENOUGH = 500
-UNTESTED = ("no power loss produced {}, so the simulated disk is not losing "
-            "unsynced data as it should")
+WRITE_SECONDS = 10  # Between two reports of a run without a new failure.
 
 
-def untested(results):
-    """The kinds of leftovers that should have been there, and were not."""
-    if total(results, "kills").get("power losses", 0) < POWER_LOSSES_ENOUGH:
-        return []
-    found = total(results, "leftovers")
-    return [kind for kind in LEFTOVERS if not found.get(kind)]
+class Report:
+    """Until `finish`, the reports show an unfinished run, which is no pass."""
 
+    def __init__(self, out: pathlib.Path, scratch: pathlib.Path, subject: str, seed: int, words: list[str]):
+        """`words` are the arguments of `chaos`."""
+        self.out = out
+        for name in FORMS:  # Those of an earlier run must not pass for this one's.
+            (out / name).unlink(missing_ok=True)
+        self.store, self.engine = Store(scratch / "store"), Trials()
+        build = {"sum": "", "commit": "", "version": subject, "server": subject}
+        plan = Plan(seconds=0, start=seed, mode="chaos", options=tuple(words))
+        self.campaign = Campaign(self.store, plan, [self.engine], build, self)
+        self.shown: dict[str, dict[str, Any]] = {}  # Replaces parts of each violation's row.
+        self.trials = 0
+        self.added = self.written = time.monotonic()
 
-def state(result):
-    return ("fell" if result.fell else
-            "undecided" if result.undecided or result.no_verdict else "passed")
+    def fell(self, *_: object) -> None:
+        """The campaign calls this, but `chaos` prints its failures itself."""
 
+    def add(self, result: Result) -> None:
+        now = time.monotonic()
+        self.campaign.account(self.engine, [result.seed, result.seed + 1], now - self.added, outcome_of([result]))
+        self.added, self.trials = now, self.trials + 1
+        if result.failure or now > self.written + WRITE_SECONDS:
+            self.write()
 
-def summary(results):
-    """All numbers of a run, for json.dump."""
-    calls = collections.Counter()
-    for result in results:
-        for (does, how), count in result.calls.items():
-            calls[f"{does} {how}"] += count
-    return {
-        "seconds": round(sum(result.seconds for result in results), 1),
-        "trials": len(results),
-        "fell": [{"seed": result.seed, "what": result.fell}
-                 for result in results if result.fell],
-        "undecided": [result.seed for result in results if result.undecided],
-        "no_verdict": [{"seed": result.seed, "why": result.no_verdict}
-                       for result in results if result.no_verdict],
-        "kills": total(results, "kills"),
-        "leftovers": total(results, "leftovers"),
-        "faults": total(results, "faults"),
-        "calls": dict(sorted(calls.items())),
-        "seeds": [result.seed for result in results],
-    }
+    def show(
+        self, signature: str, account: str, command: str, page: pathlib.Path, trace: pathlib.Path | None = None
+    ) -> None:
+        """Selects the one trial that the reports show for a violation."""
+        self.shown[falls.name_of(signature)] = {
+            **dict.fromkeys(("command", "see", "replay"), command),
+            "account": account,
+            "evidence": account.partition("\n")[0].partition(": ")[2],
+            "page": os.path.relpath(page, self.out),
+            "file": trace and os.path.relpath(trace, self.out),
+        }
+        self.write()
 
+    def write(self) -> None:
+        self.written = time.monotonic()
+        self.store.add_run(self.campaign.record())
+        view = overview(self.store)
+        for row in view["falls"]:
+            row.update(self.shown.get(row["name"], {}))
+        write_forms(view, self.out)
 
-def headline(results):
-    numbers = summary(results)
-    fell, undecided = len(numbers["fell"]), len(numbers["undecided"])
-    trials = f"{len(results)} trial{'s' * (len(results) != 1)}"
-    return (f"Violations in {fell} of {trials}" if fell else
-            f"No verdict: {numbers['no_verdict'][0]['why'].splitlines()[0]}"
-            if numbers["no_verdict"] else
-            f"Linearizability undecided in {undecided} of {trials}" if undecided
-            else f"No violations in {trials}")
-
-
-def verdict(results):
-    numbers = summary(results)
-    kills = "".join(f", {count} {name}"
-                    for name, count in numbers["kills"].items())
-    return f"{headline(results)} ({numbers['seconds']:.0f} s{kills})"
-
-
-def write_json(results, path):
-    path.write_text(json.dumps(summary(results), indent=1) + "\n")
-
-
-def write_junit(results, path, again):
-    """A test case for each trial; `again(seed)` is the command that repeats
-    it."""
-    suite = xml.Element(
-        "testsuite", name="chaos", tests=str(len(results)),
-        failures=str(sum(bool(result.fell) for result in results)),
-        skipped=str(sum(state(result) == "undecided" for result in results)),
-        time=f"{sum(result.seconds for result in results):.1f}")
-    for result in results:
-        case = xml.SubElement(suite, "testcase", classname="chaos",
-                              name=f"seed {result.seed}",
-                              time=f"{result.seconds:.1f}")
-        if result.fell:
-            xml.SubElement(case, "failure", message=result.fell).text = (
-                f"rerun: {again(result.seed)}\n" + (
-                    result.explanation or "\n".join(
-                        f"{when:.1f} s {line}" for when, line in result.events)))
-        elif result.no_verdict:
-            xml.SubElement(case, "skipped", message=result.no_verdict)
-        elif result.undecided:
-            xml.SubElement(case, "skipped",
-                           message="linearizability is undecided")
-    xml.ElementTree(suite).write(path, encoding="unicode",
-                                 xml_declaration=True)
+    def finish(self, interrupted: bool) -> int:
+        """Prints the verdict, and returns the exit code."""
+        if interrupted:
+            self.campaign.stop("interrupted")
+        run = self.campaign.close(told=self.campaign.fallen)
+        self.write()
+        judged = verdict.judge(self.store, [run], [run], own=True)
+        print(f"report: {self.out / 'report.html'}")
+        *_, last = summary.result(run, judged, {})
+        print(f"{last} ({self.trials} trial{'s' * (self.trials != 1)})")
+        return 130 if interrupted else judged.exit_code

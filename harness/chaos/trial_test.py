@@ -11,24 +11,16 @@ import tempfile
 import unittest
 from unittest import mock
 
-from harness.chaos import chaos, messages, operations
-from harness.chaos.certificates import Authority
+from harness.chaos import chaos
 from harness.chaos.members import Members
 from harness.chaos.trial import Trial
-
-UNTIL_STRUCK = ("--for", "60s", "--pace", "4")  # A violation ends the trial.
-
-
-def await_once(what, true):
-    if not true():
-        raise AssertionError(what)
 
 
 def fell(faults="reset", *more):
     with tempfile.TemporaryDirectory(dir=os.environ.get("TEST_TMPDIR")) as out:
         options = chaos.parse([*sys.argv[1:], "--for", "2s", "--faults", faults,
                                "--out", out, *more])
-        return Trial(options, 1, lambda line: None).run().fell
+        return Trial(options, 1, lambda line: None).run().failure
 
 
 class TrialTest(unittest.TestCase):
@@ -60,47 +52,24 @@ class TrialTest(unittest.TestCase):
               self.assertRaises(ZeroDivisionError)):
             fell()
 
-    def test_members_that_go_on_behind_the_last_entry_fall(self):
-        with mock.patch("harness.chaos.checks.NO_COMMAND",
-                        messages.put("/harmless")):
-            self.assertIn("continued past an entry", fell())
+    def test_the_reports_show_a_failure_with_the_command_that_repeats_it(self):
+        out = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(dir=os.environ.get("TEST_TMPDIR"))))
+        options = chaos.parse([*sys.argv[1:], "--for", "1s", "--seed", "1", "--faults", "reset", "--out", str(out)])
+        with mock.patch("harness.chaos.kv_store.KvStore.read", return_value="7.7"):
+            self.assertEqual(chaos.run(options), 1)
+        report = (out / "report.xml").read_text()
+        for text in "<failure", "not linearizable", "The checker's reason: ", "chaos --seed 1 --for 1s":
+            self.assertIn(text, report)
+        self.assertIn('href="1/history.html"', (out / "report.html").read_text())
+        self.assertTrue((out / "1/history.html").exists())
 
-    def test_a_backup_that_misses_a_write_is_a_violation(self):
-        acknowledged = operations.acknowledged
-
-        def with_one_more(cluster):
-            return acknowledged(cluster) | {"77.1"}
-        with mock.patch.object(operations, "acknowledged", with_one_more):
-            self.assertIn("lacks the acknowledged write 77.1",
-                          fell("backup", *UNTIL_STRUCK))
-
-    def test_a_wiped_member_that_rejoins_is_a_violation(self):
-        with mock.patch.object(operations, "erase"):
-            self.assertIn("follows leader", fell("wipe", *UNTIL_STRUCK))
-
-    def test_a_damaged_member_is_refilled(self):
-        self.assertEqual(fell("damage", "--for", "2s", "--pace", "4"), "")
-
-    def test_a_repair_that_fails_is_a_violation(self):
-        def lose_identity(segment, _):
-            segment.write_bytes(b"")
-            (segment.parents[1] / "snap/identity").unlink()
-        with mock.patch.object(operations, "damage_segment", lose_identity):
-            self.assertIn("cannot be repaired", fell("damage", *UNTIL_STRUCK))
-
-    def test_writes_resume_beside_a_sick_member(self):
-        for fault in ("hang", "full", "log"):
-            self.assertEqual(fell(fault, "--for", "1s", "--pace", "4"), "", fault)
-
-    def test_a_member_that_keeps_its_old_certificate_is_a_violation(self):
-        flags = Authority.flags
-
-        def of_the_clients(authority, member):
-            flags(authority, member)
-            return flags(authority, 0)
-        with (mock.patch.object(Authority, "flags", of_the_clients),
-              mock.patch("harness.chaos.checks.await_that", await_once)):
-            self.assertIn("presents its renewed certificate", fell("renew"))
+    def test_a_disk_that_forgets_too_little_is_inconclusive(self):
+        out = self.enterContext(tempfile.TemporaryDirectory(dir=os.environ.get("TEST_TMPDIR")))
+        options = chaos.parse([*sys.argv[1:], "--for", "1s", "--seed", "1", "--faults", "power", "--pace", "2",
+                               "--out", out])
+        with (mock.patch("harness.chaos.trial.POWER_CUTS_ENOUGH", 1),
+              mock.patch("harness.chaos.leftovers.Leftovers.look")):
+            self.assertEqual(chaos.run(options), 3)
 
 
 if __name__ == "__main__":

@@ -1,10 +1,10 @@
 """Injects mutants into the key-value server and checks that chaos tests find
 them.
 
-    ci/chaos --bugs NAME,NAME [--for 10m] [--seed N] [--store | --server NAME]
+    ci/chaos --bugs NAME,NAME [--for 10m] [--seed N] [--store]
 
 If a mutant's patch has a `# chaos:` line, only a failure that it names counts.
-With --server, the trials are deterministic, and any failure counts.
+With a `# server:` line, the trials run under the supervisor.
 
 The last line is `N passed, N failed`. Exit codes: 0 all mutants were found, 1 a
 mutant was missed or did not build, 2 bad usage or the test could not run.
@@ -12,8 +12,6 @@ mutant was missed or did not build, 2 bad usage or the test could not run.
 
 import argparse
 import json
-import pathlib
-import re
 import subprocess
 import sys
 import time
@@ -28,6 +26,7 @@ from harness.support.units import seconds
 FOUND = ROOT / "corpus/bugs/chaos.json"
 OUT = ROOT / "out/chaos-bugs"
 SERVER = "//raft/example/kv_server:kv_server"
+CLIENT = "//raft/example/kv_server:kv"
 CHECKER = "//harness:raftproof"
 
 
@@ -51,12 +50,7 @@ def parse():
     parser.add_argument("--store", action="store_true",
                         help="record each violation, and the time to find it, "
                              "in corpus/bugs/chaos.json")
-    parser.add_argument("--server", metavar="NAME",
-                        help="run the trials under the supervisor, with this "
-                             "description of kv_server")
     options = parser.parse_args()
-    if options.server and options.store:
-        parser.error("--store works only without --server")
     bugs = planted_bugs(ROOT)
     names = options.bugs.split(",")
     if options.bugs == "all":
@@ -71,16 +65,9 @@ def parse():
 def unmodified_build() -> Build:
     subprocess.run([ROOT / "ci/setup", "--fuzz"], check=True)
     try:
-        return Build([SERVER, CHECKER, "//harness:raftproof_supervisor"])
+        return Build([SERVER, CLIENT, CHECKER, "//harness:raftproof_supervisor"])
     except Failed as error:
         refuse(error)
-
-
-def chaos_command(server: str, checker: str, out: pathlib.Path, seed: int,
-                  limit: float) -> list[str | pathlib.Path]:
-    """The command that runs trials until one fails or the time is up."""
-    return [sys.executable, "-P", "-m", "harness.chaos.chaos", server, checker,
-            "--for", f"{limit:g}", "--seed", str(seed), "--until-fall", "--out", out]
 
 
 def require_run(bug: PlantedBug, code: int) -> None:
@@ -90,15 +77,21 @@ def require_run(bug: PlantedBug, code: int) -> None:
 
 
 def run_trials(server, checker, bug, seed, limit):
-    """Runs trials until one fails or the time is up. Returns the report."""
-    out = OUT / bug.name
-    chosen = bug.header.get("faults")
+    """Runs trials until one fails or the time is up. Returns their time, and
+    the failure if there is one."""
+    out, began = OUT / bug.name, time.monotonic()
+    chosen, described = bug.header.get("faults"), bug.header.get("server")
     done = children.run(
-        [*chaos_command(server, checker, out, seed, limit),
-         *([f"--faults={chosen}"] if chosen else [])],
+        [sys.executable, "-P", "-m", "harness.chaos.chaos", server, checker,
+         "--for", f"{limit:g}", "--seed", str(seed), "--until-fall", "--out", out,
+         *([f"--faults={chosen}"] if chosen else []),
+         *(["--server", described, "--no-minimize"] if described else [])],
         stdout=subprocess.DEVNULL)
     require_run(bug, done.returncode)
-    return json.loads((out / "report.json").read_text())
+    rows = json.loads((out / "report.json").read_text())["falls"]
+    return {"seconds": time.monotonic() - began,
+            "fell": [{"seed": int(row["seed"]), "what": row["evidence"]}
+                     for row in rows]}
 
 
 def hunt(server, checker, bug, options):
@@ -108,35 +101,15 @@ def hunt(server, checker, bug, options):
         report = run_trials(server, checker, bug, seed, options.seconds - spent)
         if not report["fell"]:
             break
-        # The report rounds, so a trial that fails at once can take no time.
         spent += max(report["seconds"], 1)
         fall = report["fell"][0]
-        what = fall["what"].replace(f"{OUT / bug.name}/", "")
+        what = fall["what"].replace(f"{OUT / bug.name}/", "").replace(f"{ROOT}/", "")
         if bug.explains(what):
             return {"seconds": round(spent), "seed": fall["seed"], "fell": what}
         print(f"{bug.name}: seed {fall['seed']} does not count: expected "
               f"'{bug.header['chaos']}', but got: {what}", flush=True)
         seed = fall["seed"] + 1
     return None
-
-
-def supervise(server: str, checker: str, bug: PlantedBug,
-              options: argparse.Namespace) -> dict | None:
-    """Like `hunt`, with --server. The seconds include minimization."""
-    out, began = OUT / bug.name, time.monotonic()
-    done = children.run(
-        [*chaos_command(server, checker, out, options.seed, options.seconds),
-         "--server", options.server],
-        stdout=subprocess.PIPE, text=True)
-    if done.returncode not in (0, 1):
-        print(done.stdout, flush=True)
-    require_run(bug, done.returncode)
-    if done.returncode != 1:
-        return None
-    fall = json.loads((out / "report.json").read_text())["fell"][0]
-    size = "".join(re.findall(r" (minimized to [^:]*):", done.stdout))
-    return {"seconds": round(time.monotonic() - began), "seed": fall["seed"],
-            "fell": f"seed {fall['seed']}: {fall['what']}; {size}"}
 
 
 def store(name, fall):
@@ -156,8 +129,8 @@ def main():
         except Failed as error:
             fall, why = None, error
         else:
-            search = supervise if options.server else hunt
-            fall = search(server, build.program(CHECKER), bug, options)
+            server.with_name("kv").symlink_to(build.program(CLIENT))
+            fall = hunt(server, build.program(CHECKER), bug, options)
             why = f"not found in {options.seconds:g} s"
         if not fall:
             missed += 1

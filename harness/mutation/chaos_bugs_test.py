@@ -53,13 +53,14 @@ class ExpectedFailure(unittest.TestCase):
         self.assertEqual(hunt({}, [UNRELATED])[0]["fell"], UNRELATED)
 
 
-class Supervised(unittest.TestCase):
+class ExitCodes(unittest.TestCase):
     def search(self, code):
-        ended = subprocess.CompletedProcess([], code, "the output of the trials")
+        ended = subprocess.CompletedProcess([], code)
         with (mock.patch.object(chaos_bugs.children, "run", return_value=ended),
-              contextlib.redirect_stdout(io.StringIO()), contextlib.redirect_stderr(io.StringIO())):
-            return chaos_bugs.supervise("server", "checker", PlantedBug("mutant", pathlib.Path(), {}),
-                                        argparse.Namespace(seed=0, seconds=1, server="kv_server"))
+              mock.patch.object(pathlib.Path, "read_text", return_value='{"falls": []}'),
+              contextlib.redirect_stderr(io.StringIO())):
+            return chaos_bugs.hunt("server", "checker", PlantedBug("mutant", pathlib.Path(), {}),
+                                   argparse.Namespace(seed=0, seconds=1))
 
     def test_a_pass_or_no_verdict_is_a_miss(self):
         self.assertEqual([self.search(0), self.search(3)], [None, None])

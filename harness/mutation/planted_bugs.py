@@ -12,7 +12,8 @@
     # reports: a part of the test's output on the mutant
     # chaos: what `ci/chaos --bugs` says of it, or a piece of that; all of it is
         in chaos.json, with the time that it took. ` | ` separates alternatives
-    # faults: the only ones that it is hunted with there; `-disk`: all but that
+    # faults: the only ones that it is hunted with there; `-cut`: all but that
+    # server: the description for `ci/chaos --server`; without it, in real time
 """
 
 import dataclasses
@@ -27,7 +28,7 @@ from harness.support.building import Failed
 
 NEEDED = ("effect", "source", "invariant")
 OPTIONAL = ("run", "engine", "equivalent", "unreachable", "test", "filter", "reports",
-            "chaos", "faults")
+            "chaos", "faults", "server")
 # raftproof itself has none of this code.
 SERVER_CODE = ("raft/cluster/http/", "raft/example/kv_server/server/",
                "raft/example/kv_server/service/")

@@ -5,7 +5,7 @@ import shutil
 import sys
 
 from harness.campaign import (acknowledged, falls, finish, fix_search, goals,
-                              summary, verdict)
+                              server, summary, verdict)
 from harness.campaign.begin import begin
 from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.commands.opening import open_for_campaign
@@ -116,11 +116,14 @@ def campaign(parser, words, mode, pick, judge=None):
             progress.store = store
         if options.out:
             usable_folder(options.out)
-        if store.subject():
+        if store.has_server():
+            pick, rows = server.choose, {}
+        elif store.subject():
             pick, rows = subjects.choose, subjects.rows_of(program)
         else:
             rows = table.rows(program)
-        check_run_options(program, rest, options.engines)
+        if rows:  # A server has checked its options.
+            check_run_options(program, rest, options.engines)
         engines = pick(store, program, options, run_options(options, rest),
                        progress.say)
         early = []  # Signals.

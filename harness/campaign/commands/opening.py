@@ -10,6 +10,7 @@ from harness.campaign import attempts, mixed_store, owner, subject_name
 from harness.campaign.build import built_program
 from harness.campaign.merge import merge
 from harness.campaign.program import Program
+from harness.campaign.server import ServerProgram
 from harness.campaign.store import USUAL, Refused, Store, usable_folder
 from harness.campaign.subject import SubjectProgram
 
@@ -55,6 +56,18 @@ def open_for_subject(options: argparse.Namespace, say: Say, read: bool) -> tuple
     return store, program
 
 
+def open_for_server(options: argparse.Namespace, say: Say, read: bool) -> tuple[Store, ServerProgram]:
+    program = ServerProgram(options)
+    default = subject_name.default_store(USUAL, program.implementation)
+    store = Store(default if options.store is USUAL else options.store, say, read)
+    if store.is_writable:
+        owner.claim(store, program.implementation, is_exact=True)
+    else:
+        owner.check(store, program.implementation)
+    store.subject_command, store.default = program.description, default
+    return store, program
+
+
 def named_program(options: argparse.Namespace) -> str | None:
     return str(os.path.join(".", options.program)) if options.program else None
 
@@ -83,6 +96,8 @@ def separate_machines(path: pathlib.Path, program: Program, say: Say) -> None:
 
 def open_for_campaign(options: argparse.Namespace, say: Say) -> tuple[Store, Program]:
     """Starts the program, and claims its store. Raises Refused or OSError."""
+    if getattr(options, "server", None) is not None:
+        return open_for_server(options, say, read=False)
     if options.subject is not None:
         return open_for_subject(options, say, read=False)
     refuse_options_of_subjects(options)
@@ -113,8 +128,10 @@ def default_store_of(program: pathlib.Path | None) -> pathlib.Path:
     return USUAL
 
 
-def open_to_read(options: argparse.Namespace, say: Say) -> tuple[Store, SubjectProgram | None]:
+def open_to_read(options: argparse.Namespace, say: Say) -> tuple[Store, Program | None]:
     """Starts the subject of the command line, if any. Raises Refused or OSError."""
+    if getattr(options, "server", None) is not None:
+        return open_for_server(options, say, read=True)
     if options.subject is not None:
         return open_for_subject(options, say, read=True)
     refuse_options_of_subjects(options)

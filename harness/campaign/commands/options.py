@@ -72,7 +72,7 @@ def add_build(parser):
 def add_minimize_for(parser):
     parser.add_argument("--minimize-for", type=units.seconds, metavar="TIME",
                         help="time limit for minimizing one violation of the "
-                        "subject (default: 30s)")
+                        "subject (default: 30s) or the server (2m)")
 
 
 def parser_of_campaigns(description, common="", usual="1m"):

@@ -5,7 +5,7 @@ import os
 import pathlib
 import sys
 
-from harness.campaign import called, records, subject, wording
+from harness.campaign import called, records, server, subject, wording
 from harness.campaign.commands.opening import open_to_read
 from harness.campaign.commands.options import add_program, add_store
 from harness.campaign.report.junit import junit
@@ -32,13 +32,17 @@ EXIT_CODES = """Exit codes: 0 the report was written, whatever its result; 2 bad
 usage or input."""
 
 
+def write_forms(view, folder):
+    for name, form in FORMS.items():
+        records.write_whole(folder / name, form(view))
+
+
 def write_report(store, folder, program, say):
     """Writes the report in every format. Returns its overview."""
     usable_folder(folder)
     view = overview(store)
     add_pages(store, view["falls"], folder, program, say)
-    for name, form in FORMS.items():
-        records.write_whole(folder / name, form(view))
+    write_forms(view, folder)
     return view
 
 
@@ -49,6 +53,7 @@ def main(words, _):
                         help="output folder (default: report/ in the store)")
     add_program(parser)
     subject.add_subject(parser, "to write the pages of its traces")
+    server.add_server(parser, "to write the timelines of its traces")
     options = parser.parse_args(words)
 
     def say(line):

@@ -6,7 +6,7 @@ import subprocess
 import sys
 
 from harness.campaign import (attempts, bisect, called, failure, falls, finish,
-                              owner, promote, subject)
+                              owner, promote, server, subject)
 from harness.campaign.build import built_program, require_checkout
 from harness.campaign.commands.opening import open_to_read
 from harness.campaign.commands.options import (add_build, add_minimize_for,
@@ -60,7 +60,7 @@ def show(store, program, name, trace, out):
     if not out and not store.is_writable:
         print(f"{store.shown} is read-only; to write the trace's page, name a folder with --out")
         return
-    page = (out or store.path / "report") / f"{name}.html"
+    page = (out or store.path / "report") / f"{name}{program.page_suffix}"
     usable_folder(page.parent)
     program.run("view", trace, "--html", page)
 
@@ -132,6 +132,7 @@ def parse_options(words):
     add_store(parser)
     add_program(parser, "raftproof or of the fuzz target")
     subject.add_subject(parser, "to replay its trace")
+    server.add_server(parser, "to replay its trace")
     add_minimize_for(parser)
     parser.add_argument("--out", type=pathlib.Path, metavar="DIR",
                         help="the folder for the trace's page (default: "
@@ -161,6 +162,8 @@ def work(options):
     if (tested := (store.subject(), owner.machine_of(store.path))) != (None, None):
         if options.promote:
             raise Refused(f"--promote is for Raftproof's own library, not for {owner.describe(*tested)}")
+        if options.good and store.has_server():
+            raise Refused(f"--bisect is not available for {owner.describe(*tested)}")
         if options.good and not options.build:
             raise Refused(f"--bisect needs --build for {owner.describe(*tested)}")
     name, record = find(store, options.name)
@@ -170,8 +173,8 @@ def work(options):
             raise Refused(f"{name} has no trace or input to replay")
         return finish.GOOD
     if store.subject() and not tool:
-        raise Refused("to replay the trace, name the adapter of "
-                      f"{owner.describe(store.subject())} with --subject")
+        what, option = ("description", "--server") if store.has_server() else ("adapter", "--subject")
+        raise Refused(f"to replay the trace, name the {what} of {owner.describe(store.subject())} with {option}")
     if store.program and not options.program:
         advice = "to replay the trace, name the state machine's program with --program"
         if options.minimize or options.promote or options.good:

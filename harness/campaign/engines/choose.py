@@ -41,7 +41,8 @@ def builds_everything(options: argparse.Namespace) -> bool:
     """Whether a campaign without --engines builds all engines."""
     return (HAS_CHECKOUT and options.seconds >= LONG_SECONDS and options.mode == "batch"
             and not (options.engines or options.program or options.rest)
-            and options.strategy is None and options.subject is None)
+            and options.strategy is None and options.subject is None
+            and getattr(options, "server", None) is None)
 
 
 def wants_all(options: argparse.Namespace) -> bool:

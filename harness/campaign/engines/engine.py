@@ -37,7 +37,7 @@ class Budget:
 class Fell:
     """One way in which something fell."""
     signature: str
-    kind: str          # `schedule`, or how a fuzz target died.
+    kind: str          # `schedule`, `trial` without a trace, or how a fuzz target died.
     inside_atlas: bool
     seed: int
     command: str       # That shows it again.
@@ -81,6 +81,7 @@ class Outcome:
     calls: int = 0      # Runs of a state machine's calls alone. Not in `runs`.
     actions_of_calls: int = 0  # The same for `actions`.
     state_machine: dict = dataclasses.field(default_factory=dict)  # Its MACHINE_COUNTS.
+    counts: Any = None  # Of the trials of real servers, by their labels.
     states: int = 0     # That the model checker explored.
     models: int = 0     # That it completed.
     milestones: dict = dataclasses.field(default_factory=dict)
@@ -144,6 +145,7 @@ class Engine:
     shortest_seconds = 1.0  # Of a slice that is worth starting.
     at_a_time = None    # Slices of it, at most; None: any number.
     can_isolate = False  # It has `program`, and `options` that take --isolate.
+    has_watchdog = False  # It ends a run that hangs, and its runs may take any time.
     starts_slowly = False  # It needs few and long slices.
     program: Any = None  # The Program that it runs, or that replays its finds.
 

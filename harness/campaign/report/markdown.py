@@ -97,6 +97,8 @@ def lines(view):
     if others := [row for row in view["falls"] if not row["red"]]:
         yield from violations(others)
         yield ""
+    if view["server"]:
+        return
     if view["user_code"]:
         yield from folded(wording.SIMULATOR_DETAILS,
                           (*facts(omissions(view, of_library=True)), *engines(view)))

@@ -2,7 +2,7 @@
 
 import shlex
 
-from harness.campaign import called, wording, work
+from harness.campaign import wording, work
 from harness.campaign.report.overview import history_of
 from harness.campaign.report.page_left import left
 from harness.campaign.report.scope import omissions, replay_of, scope
@@ -106,6 +106,8 @@ def tested(view):
 
 
 def details(view):
+    if view["server"]:
+        return []
     parts = [*engines(view["engines"]), *left(view)]
     if not view["user_code"]:
         return parts
@@ -116,6 +118,5 @@ def page(view):
     return "\n".join((
         *head(view), "<main>", *falls(view, "Violations", red=True), *tested(view),
         *falls(view, "Known and fixed violations", red=False), *details(view), *campaigns(view),
-        f"<footer>Written by <code>{text(called.CAMPAIGN)} report</code>. "
-        "The same data is in report.json.</footer></main></body></html>"
+        "<footer>The same data is in report.json.</footer></main></body></html>"
     )) + "\n"

@@ -27,6 +27,8 @@ def replay_command(store, row, folder):
         file = shlex.quote(os.path.relpath(path))
         return f'bazel run {targets.config_of(engine)} {label} -- "$PWD"/{file}'
     file = shlex.quote(str(path.relative_to(here) if path.is_relative_to(here) else path))
+    if store.has_server():
+        return f"{called.from_here(called.CHAOS)} {store.subject_option()} --replay {file}"
     subject = f" {store.subject_option()}" if store.subject() else ""
     program = shlex.quote(store.program) if store.program else called.from_here(called.RAFTPROOF)
     return f"{program} replay {file}{subject}"
@@ -46,7 +48,8 @@ def add_pages(store, rows, folder, program, say):
     if not schedules:
         return
     if store.subject() and not isinstance(program, Program):
-        say("to write the trace pages too, name the adapter with --subject")
+        say("to write the trace pages too, name the " +
+            ("description with --server" if store.has_server() else "adapter with --subject"))
         return
     if store.program and not program:
         say("to write the trace pages too, name the state machine's program with --program")
@@ -59,7 +62,7 @@ def add_pages(store, rows, folder, program, say):
         return
     raftproof.called = store.program or raftproof.called
     for row in schedules:
-        page = folder / f"{row['name']}.html"
+        page = folder / f"{row['name']}{raftproof.page_suffix}"
         raftproof.run("view", folder / row["file"], "--html", page,
                       stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         row["page"] = page.name if page.exists() else None

@@ -28,12 +28,17 @@ def replay_of(view: dict[str, Any], row: dict[str, Any]) -> tuple[str, str]:
 def omissions(view: dict[str, Any], of_library: bool) -> list[tuple[str, str]]:
     """A report on a user's code lists the library's coverage goals apart."""
     def is_of_library(title: str, item: str) -> bool:
-        return bool(view["user_code"] and (title == goals.STILL_SEARCHING or (
+        return bool(view["user_code"] and not view["server"] and (title == goals.STILL_SEARCHING or (
             title.startswith(goals.NOT_REACHED) and not goals.is_own(item))))
 
     lists = ((title, [item for item in items if is_of_library(title, item) == of_library])
              for title, items in goals.lists(view))
     return [(title, f"{goals.separator(items)} ".join(items)) for title, items in lists if items]
+
+
+def command_of(run: dict[str, Any]) -> str:
+    start = {"batch": called.CAMPAIGN, "chaos": called.CHAOS}.get(run["mode"], f"{called.CAMPAIGN} {run['mode']}")
+    return f"{start} {shlex.join(run['options'])}".strip()
 
 
 def scope(view: dict[str, Any]) -> list[tuple[str, str]]:
@@ -47,17 +52,15 @@ def scope(view: dict[str, Any]) -> list[tuple[str, str]]:
     runs, actions = (sum(run[key] for run in campaigns)
                      for key in ("runs", "actions"))
     # One for each campaign of a CI run.
-    commands = {(run["start"], attempts.search_of(run)): shlex.join(
-        [run["mode"]] * (run["mode"] != "batch") + run["options"]) for run in campaigns}
+    commands = {(run["start"], attempts.search_of(run)): command_of(run) for run in campaigns}
     return [
         ("Tested", last["version"]),
         ("Duration", f"{duration(wall_seconds(campaigns))} on "
                      f"{count(sum(jobs.values()), 'core')}{shards}, "
                      f"started {campaigns[0]['began']} UTC"),
-        ("Work", f"{count(runs, 'run')} and "
-                 f"{count(actions, 'simulated action')}"),
+        ("Work", f"{count(runs, 'trial')}, with {actions:,} operations and faults" if view["server"]
+                 else f"{count(runs, 'run')} and {count(actions, 'simulated action')}"),
         *([] if view["user_code"] else [("Checks", view["checked"])]),
         ("Engines", ", ".join(kinds_of(view["engines"])) or "none"),
-        *(("Command", f"{called.CAMPAIGN} {words}".strip())
-          for words in list(dict.fromkeys(commands.values()))[-COMMANDS_MAX:]),
+        *(("Command", words) for words in list(dict.fromkeys(commands.values()))[-COMMANDS_MAX:]),
         *omissions(view, of_library=False)]

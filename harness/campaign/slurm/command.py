@@ -69,10 +69,10 @@ def parse(parser: argparse.ArgumentParser,
         options.words = [*ours, f"--acknowledged={options.acknowledged.path}"]
     if not options.slurm:
         raise Refused("--sbatch needs --slurm")
-    if options.subject is not None:
-        # The tasks read their options from the store.
-        raise Refused("--slurm does not take --subject; start one campaign for "
-                      "each --shard instead")
+    for name in "subject", "server":  # The tasks read their options from the store.
+        if getattr(options, name) is not None:
+            raise Refused(f"--slurm does not take --{name}; start one campaign for "
+                          "each --shard instead")
     if options.shard:
         raise Refused("--slurm numbers the shards itself; omit --shard")
     if "\\" in str(options.store.resolve()):

@@ -5,6 +5,7 @@ import re
 import shlex
 
 from harness.campaign.commands.options import parser_of_campaigns
+from harness.campaign.server import add_server
 
 DEFAULT_SECONDS = 60
 TASKS_MAX = 9999  # The limit of --shard.
@@ -74,4 +75,5 @@ def parser_of_batch(description: str) -> argparse.ArgumentParser:
         description, "--seed --shard --engines --until-violation --json --slurm")
     parser.set_defaults(seconds=DEFAULT_SECONDS)
     add_slurm(parser)
+    add_server(parser, "to test with its --faults, --members, --clients, --trial and --pace")
     return parser

@@ -6,58 +6,117 @@ import os
 import re
 import subprocess
 import types
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Hashable, Mapping
 from typing import Any, TypeVar
 
 from harness.chaos.supervised.description import Description
 from harness.chaos.supervised.supervisor import Event, Supervisor, nanos
 
 T = TypeVar("T")
+# Takes the bytes so far and whether they are all. Returns a result and the length of its bytes.
+Parser = Callable[[bytes, bool], tuple[T, int] | None]
 
 
 class Expired(BaseException):
     """The operation's time is up. A retry loop must not catch this."""
 
 
+class Received(io.BytesIO):
+    def close(self) -> None:
+        """The position must outlast the end of a response."""
+
+
 def encoded(data: str | bytes) -> bytes:
     return data.encode() if isinstance(data, str) else data
 
 
-def http_response(received: bytes, closed: bool) -> tuple[int, bytes] | None:
-    """Returns None until the response is complete."""
+def http_response(received: bytes, closed: bool) -> tuple[tuple[int, bytes], int] | None:
+    """Returns the response and its length, or None until it is complete."""
     if b"\r\n\r\n" not in received:
         return None
-    socket: Any = types.SimpleNamespace(makefile=lambda _: io.BytesIO(received))
+    source = Received(received)
+    socket: Any = types.SimpleNamespace(makefile=lambda _: source)
     response = http.client.HTTPResponse(socket)
     try:
         response.begin()
         if response.length is None and not response.chunked and not closed:
             return None
-        return response.status, response.read()
+        return (response.status, response.read()), source.tell()
     except http.client.HTTPException:
         return None
 
 
+class Connection:
+    """It stays open until `close`, which is public interface, or until a request on it fails."""
+
+    def __init__(self, supervisor: Supervisor, port: int):
+        if type(port) is not int or not 0 < port < 65536:
+            raise ValueError(f"{port!r} is not a port")
+        self.supervisor, self.port = supervisor, port
+        self.stream = -next(supervisor.numbers)
+        self.events = supervisor.inboxes[self.stream] = []
+        self.unread = b""
+        self.is_open, self.is_busy = True, False
+        supervisor.send("dial", self.stream, port)
+
+    def __enter__(self) -> "Connection":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def close(self) -> None:
+        if self.is_open:
+            self.is_open = False
+            del self.supervisor.inboxes[self.stream]
+            self.supervisor.send("close", self.stream)
+            self.supervisor.notify(self.stream)
+
+    def take_events(self) -> set[str]:
+        """Adds the data to `unread`. Returns the kinds of the other events so far."""
+        self.unread += joined(self.events, "received")
+        self.events[:] = [event for event in self.events if event.kind != "received"]
+        return {event.kind for event in self.events}
+
+
 class Client:
-    """Serves one operation. `request`, `http` and `run` are public interface."""
+    """Serves one operation. The methods without an underscore are public interface."""
 
     def __init__(self, supervisor: Supervisor, server: Description, deadline: int, entropy: int):
         self._supervisor = supervisor
         self._server = server
         self._deadline = deadline
+        self._patience = deadline  # For one request or program.
         self._entropy = entropy
         self.reached = False  # True if a node may have received something.
+        self.answered = False  # True if a node has responded, or a program has connected.
 
-    async def request(self, port: int, data: str | bytes, pattern: str | bytes) -> re.Match[bytes]:
-        """Sends `data` on a new connection, and awaits a response that matches."""
+    async def connect(self, port: int) -> Connection:
+        """Returns a connection that can stand in for the port, also in later operations."""
+        return Connection(self._supervisor, port)
+
+    async def sleep(self, seconds: float) -> None:
+        end = self._supervisor.now + max(nanos(seconds), 1)
+        while self._supervisor.now < end:
+            if self._supervisor.now >= self._deadline:
+                raise Expired
+            await self._supervisor.sleep_until(min(end, self._deadline))
+
+    async def request(
+        self, port: int | Connection, data: str | bytes, pattern: str | bytes
+    ) -> re.Match[bytes]:
+        """Sends `data`, and reads the response up to the end of the first match."""
         expression = re.compile(encoded(pattern), re.DOTALL)
-        return await self._exchange(
-            port, encoded(data), lambda received, _: expression.search(received)
-        )
+
+        def parse(received: bytes, _: bool) -> tuple[re.Match[bytes], int] | None:
+            match = expression.search(received)
+            return (match, match.end()) if match else None
+
+        return await self._exchange(port, encoded(data), parse)
 
     async def http(
         self,
-        port: int,
+        port: int | Connection,
         method: str,
         path: str,
         body: str | bytes = b"",
@@ -66,8 +125,8 @@ class Client:
         """Returns the status and the body. It does not follow redirects."""
         body = encoded(body)
         fields = {
-            "Host": f"127.0.0.1:{port}",
-            "Connection": "close",
+            "Host": f"127.0.0.1:{port.port if isinstance(port, Connection) else port}",
+            "Connection": "keep-alive" if isinstance(port, Connection) else "close",
             "Content-Length": str(len(body)),
             **(headers or {}),
         }
@@ -85,10 +144,12 @@ class Client:
         self._entropy += 1
         supervisor.start(machine, self._entropy, resolved)
         events = supervisor.inboxes[machine] = []
+        since = supervisor.now
         try:
             while not events or events[-1].kind != "exit":
-                await self._wait(machine)
+                await self._wait(machine, since)
         finally:
+            self.answered |= any(event.kind == "connects" for event in events)
             del supervisor.inboxes[machine]
             supervisor.send("kill", machine)
         return subprocess.CompletedProcess(
@@ -98,43 +159,61 @@ class Client:
             joined(events, "stderr"),
         )
 
-    async def _wait(self, key: int | None) -> None:
+    async def _wait(self, key: Hashable, since: int) -> None:
         if self._supervisor.now >= self._deadline:
             raise Expired
-        await self._supervisor.wait(key, self._deadline)
+        if self._supervisor.now >= since + self._patience:
+            raise TimeoutError("timed out")
+        await self._supervisor.wait(key, min(self._deadline, since + self._patience))
 
-    async def _exchange(
-        self, port: int, data: bytes, parse: Callable[[bytes, bool], T | None]
-    ) -> T:
-        if type(port) is not int or not 0 < port < 65536:
-            raise ValueError(f"{port!r} is not a port")
-        supervisor = self._supervisor
-        stream = -next(supervisor.numbers)
-        events = supervisor.inboxes[stream] = []
-        supervisor.send("dial", stream, port)
-        supervisor.send("send", stream, data.hex())
-        reached_before, self.reached = self.reached, True
+    async def _exchange(self, port: int | Connection, data: bytes, parse: Parser[T]) -> T:
+        """Requests on one connection take turns."""
+        since = self._supervisor.now
+        if not isinstance(port, Connection):
+            with Connection(self._supervisor, port) as connection:
+                return await self._converse(connection, data, parse, since)
+        while port.is_busy:
+            await self._wait(port, since)
+        port.is_busy = True
         try:
-            while True:
-                await self._wait(stream)
-                kinds = {event.kind for event in events}
-                if "refused" in kinds:
-                    self.reached = reached_before
-                    # A retry loop needs time to pass.
-                    await supervisor.sleep_until(supervisor.now + nanos(0.001))
-                    raise ConnectionRefusedError(f"nothing listens on port {port}")
-                received = joined(events, "received")
-                if (result := parse(received, "closed" in kinds)) is not None:
-                    return result
-                if "closed" in kinds:
-                    raise ConnectionError(f"port {port} closed after {received[-200:]!r}")
-        except Expired:
-            if received := joined(events, "received"):
-                raise Expired(f"the response was {received[-200:]!r}") from None
+            return await self._converse(port, data, parse, since)
+        except (Expired, OSError):
+            port.close()  # A late response would pass for that of the next request.
             raise
         finally:
-            del supervisor.inboxes[stream]
-            supervisor.send("close", stream)
+            port.is_busy = False
+            self._supervisor.notify(port)
+
+    async def _converse(self, connection: Connection, data: bytes, parse: Parser[T], since: int) -> T:
+        supervisor, port = self._supervisor, connection.port
+        reached_before = self.reached
+        if connection.is_open and not connection.take_events():
+            self.reached = True
+            if data:
+                supervisor.send("send", connection.stream, data.hex())
+        try:
+            while True:
+                kinds = connection.take_events()
+                if "refused" in kinds:
+                    self.reached = reached_before
+                    error: OSError = ConnectionRefusedError(f"nothing listens on port {port}")
+                    break
+                closed = bool(kinds) or not connection.is_open
+                if (connection.unread or closed) and (parsed := parse(connection.unread, closed)):
+                    connection.unread = connection.unread[parsed[1] :]
+                    self.reached = self.answered = True
+                    return parsed[0]
+                if closed:
+                    error = ConnectionError(f"port {port} closed after {connection.unread[-200:]!r}")
+                    break
+                await self._wait(connection.stream, since)
+        except Expired:
+            if connection.unread:
+                raise Expired(f"the response was {connection.unread[-200:]!r}") from None
+            raise
+        if "refused" in kinds or supervisor.now == since:  # A retry loop needs time to pass.
+            await self.sleep(0.001)
+        raise error
 
 
 def joined(events: list[Event], kind: str) -> bytes:

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Tests the verdicts, reports and errors of `chaos --server`."""
 
+import html
 import json
 import pathlib
 import re
@@ -38,30 +39,36 @@ class VerdictTest(testing.ServerCase):
         output = self.chaos(0, "--server", "kv_server", "--seed", 1, "--runs", 2, *SHORT)
         self.assertIn("trials that ran twice with equal bytes: 1\n", output)
         report = self.report()
-        self.assertEqual((report["seeds"], report["fell"], report["no_verdict"]), ([1, 2], [], []))
-        self.assertTrue(report["faults"] and report["calls"]["r ok"] and report["calls"]["w ok"])
+        self.assertEqual((report["verdict"], report["own_counts"]["Trials"]), ("green", 2))
+        self.assertTrue(report["own_counts"]["Reads that succeeded"])
         self.assertEqual(
-            sorted(path.name for path in (self.folder / "out").iterdir()),
-            ["report.html", "report.json", "report.xml"],
+            {path.name for path in (self.folder / "out").iterdir()},
+            {"timeline.txt", *(f"report.{form}" for form in ("html", "json", "md", "sarif", "xml"))},
         )
+        self.assertRegex((self.folder / "out/timeline.txt").read_text(), r"\d s  node 1   \S")
 
     def test_a_stale_read_is_minimized_explained_and_repeated(self):
         output = self.described(1, STALE, "--faults", "cut", "--runs", 30, "--until-fall", *SHORT)
-        seed = self.report()["fell"][0]["seed"]
+        (row,) = self.report()["falls"]
         self.assertRegex(output, r"\d s  CONFLICT read \w+ at node \d: ")
         self.assertRegex(output, r"\d s  node 1   \S")
         original, smallest = (
-            json.loads((self.folder / f"out/{seed}/{name}.json").read_text())
+            json.loads((self.folder / f"out/{row['seed']}/{name}.json").read_text())
             for name in ("trace", "minimized")
         )
         self.assertLess(len(smallest["operations"]), min(5, len(original["operations"])))
-        self.assertIn("CONFLICT", (self.folder / "out/report.html").read_text())
         rerun = shlex.split(re.search("rerun: .*?chaos (.*)", output)[1])
+        page = (self.folder / "out/report.html").read_text()
+        self.assertIn(f'href="{row["seed"]}/timeline.txt"', page)
+        self.assertRegex(page, "The checker.*s reason: \\w")
         again = self.chaos(1, *rerun)
         self.assertIn("repeats the recorded one exactly", again)
-        self.assertEqual(*(re.findall("CONFLICT.*", text) for text in (output, again)))
+        for text in output, html.unescape(page):
+            self.assertEqual(*(re.findall("(?:CONFLICT|nemesis).*", one) for one in (text, again)))
         (self.folder / "server.py").write_text(KV_SERVER)
-        self.assertIn("differs from the recorded one", self.chaos(0, *rerun))
+        fixed = self.chaos(0, *rerun, "--runs", 2)
+        self.assertIn("differs from the recorded one", fixed)
+        self.assertIn("2 nearby trials passed", fixed)
 
     def test_each_kind_of_fault_takes_effect(self):
         for kind in "cut", "oneway", "delay", "reset", "stall", "pause", "kill", "power":
@@ -109,8 +116,9 @@ class NoVerdictTest(testing.ServerCase):
     def no_verdict(self, description, reason, *arguments):
         output = self.described(3, description, "--members", 1, *SHORT, *arguments)
         self.assertIn(reason, output)
-        self.assertRegex(output.splitlines()[-1], "^No verdict: ")
-        self.assertEqual(self.report()["fell"], [])
+        self.assertRegex(output.splitlines()[-1], "^Inconclusive: ")
+        self.assertEqual(self.report()["falls"], [])
+        self.assertIn("<error", (self.folder / "out/report.xml").read_text())
         return output
 
     def test_a_server_that_never_starts(self):
@@ -119,7 +127,7 @@ class NoVerdictTest(testing.ServerCase):
             "did not start to serve: node 1 exited with code 4",
         )
         self.assertIn(r"node 1   bad \x1b[2J<flag>", output)
-        self.assertIn("&lt;flag&gt;", (self.folder / "out/report.html").read_text())
+        self.assertIn("exited with code 4", (self.folder / "out/report.html").read_text())
 
     def test_a_client_that_only_fails(self):
         self.no_verdict(
@@ -128,14 +136,19 @@ class NoVerdictTest(testing.ServerCase):
         self.no_verdict(KV_SERVER.replace("(200, 404)", "(200,)"), "served no read")
         self.no_verdict(
             KV_SERVER.replace("return status == 204", "return 1 / 0"),
-            "server.py:21: ZeroDivisionError",
+            "server.py:22: ZeroDivisionError",
         )
 
+    def test_an_operation_that_reaches_no_node(self):
+        for body in "pass", "client.http(7001, 'PUT', '/-/kv/' + key, value)", "await client.run('true')":
+            stub = f"{KV_SERVER}async def write(client, node, key, value):\n    {body}\n"
+            self.no_verdict(stub, "write returned without a response of a node")
+
     def test_a_trial_too_short_for_operations(self):
-        self.no_verdict(KV_SERVER, "no read and no write succeeded", "--trial", "0.0001s")
+        self.no_verdict(KV_SERVER, "a successful read among the faults, a successful write", "--trial", "0.0001s")
 
     def test_faults_without_an_effect(self):
-        self.no_verdict(KV_SERVER, "no fault took effect", "--faults", "cut")
+        self.no_verdict(KV_SERVER, "not reached: an effect of any fault", "--faults", "cut")
 
     def test_a_failure_that_does_not_repeat(self):
         unstable = "import os\n" + KV_SERVER.replace('{key}", value', '{key}", str(os.getpid())')
@@ -146,12 +159,17 @@ class NoVerdictTest(testing.ServerCase):
 class UsageTest(testing.ServerCase):
     def test_the_shipped_descriptions_are_short(self):
         for path in SHIPPED.glob("*.py"):
-            self.assertLessEqual(len(path.read_text().splitlines()), 50, path)
+            needed = path.read_text().partition(testing.OPTIONAL)[0]
+            self.assertLessEqual(len(needed.splitlines()), 50, path)
 
     def test_an_invalid_description(self):
         for old, new, error in (
             ("ELECTION_TIMEOUT = 1", "", "set ELECTION_TIMEOUT"),
-            ("ELECTION_TIMEOUT = 1", "ELECTION_TIMEOUT = x", "server.py:5: NameError"),
+            ("ELECTION_TIMEOUT = 1", "ELECTION_TIMEOUT = x", "server.py:7: NameError"),
+            ("FLAGS = ", "ACTIONS = [print]\nFLAGS = ", "ACTIONS must be a list of functions"),
+            ("FLAGS = ", "def kill(): pass\nACTIONS = [kill]\nFLAGS = ", "a name of its own"),
+            ("FLAGS = ", "def a(): pass\nACTIONS = [a]\nFLAGS = ", "`async def a(client, node, nodes)`"),
+            ("FLAGS = ", "EXCLUDED_FAULTS = 'kill'\nFLAGS = ", "EXCLUDED_FAULTS must be a list"),
             ("async def read", "async def get", "either write and read, or increment"),
             ("def command(node: int, ", "def command(", "expected `def command(node, nodes)`"),
             ('f"kv_server ', 'f"absent-program ', "cannot find the program 'absent-program'"),
@@ -163,7 +181,9 @@ class UsageTest(testing.ServerCase):
             ("--server none", "there is no file 'none'"),
             ("--server etcd --faults lease", "unknown fault 'lease'"),
             ("--server etcd --record", "works without --record"),
-            ("--runs 3", "need --server"),
+            ("--runs 3", "--runs needs --server"),
+            ("--server etcd --stop-at 1", "--stop-at needs --replay"),
+            ("--subject etcd", "invalid choice"),
         ):
             self.assertIn(error, self.chaos(2, *flags.split()))
 

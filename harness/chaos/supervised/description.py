@@ -12,7 +12,7 @@ from collections.abc import Callable
 from typing import Any
 
 from harness.chaos.supervised.errors import CannotRun
-from harness.chaos.supervised.faults import FAULTS
+from harness.chaos.supervised.faults import FAULTS, Kind
 
 SHIPPED = pathlib.Path(__file__).parents[1] / "servers"
 SYSTEM_PATH = "/usr/local/bin:/usr/bin:/bin:/usr/local/sbin:/usr/sbin:/sbin"
@@ -25,7 +25,9 @@ FUNCTIONS = {
     "write": (True, ("client", "node", "key", "value")),
     "read": (True, ("client", "node", "key")),
     "increment": (True, ("client", "node")),
+    "check_replicas": (True, ("client", "nodes")),
 }
+ACTION = True, ("client", "node", "nodes")
 
 
 def shipped_names() -> list[str]:
@@ -55,10 +57,23 @@ class Description:
         self.stale_reads = bool(names.get("STALE_READS"))
         self.update = "increment" if "increment" in names else "write"
         self.excluded = names.get("EXCLUDED_FAULTS", ())
+        self.actions = self.by_name(names.get("ACTIONS", ()))
+        self.kinds = FAULTS | {name: Kind("", "", brief=1) for name in self.actions}
         self.validate()
 
+    def by_name(self, actions: object) -> dict[str, Callable[..., Any]]:
+        if not isinstance(actions, list | tuple) or not all(map(inspect.isfunction, actions)):
+            raise CannotRun(f"{self.path}: ACTIONS must be a list of functions")
+        named = {action.__name__: action for action in actions}
+        if len(named) < len(actions) or named.keys() & FAULTS.keys():
+            raise CannotRun(
+                f"{self.path}: each action needs a name of its own, and none of {', '.join(FAULTS)}"
+            )
+        return named
+
     def default_faults(self) -> list[str]:
-        return [name for name, kind in FAULTS.items() if kind.default and name not in self.excluded]
+        kinds = self.kinds.items()
+        return [name for name, kind in kinds if kind.default and name not in self.excluded]
 
     def validate(self) -> None:
         if not isinstance(self.timeout, int | float) or not 0.05 <= self.timeout <= 60:
@@ -66,17 +81,21 @@ class Description:
                 f"{self.path}: set ELECTION_TIMEOUT to the server's, in seconds from 0.05 to 60"
             )
         if not isinstance(self.excluded, list | tuple | set) or not all(
-            isinstance(name, str) and name in FAULTS for name in self.excluded
+            isinstance(name, str) and name in self.kinds for name in self.excluded
         ):
-            raise CannotRun(f"{self.path}: EXCLUDED_FAULTS must be a list of {', '.join(FAULTS)}")
+            raise CannotRun(
+                f"{self.path}: EXCLUDED_FAULTS must be a list of {', '.join(self.kinds)}"
+            )
         operations = self.functions.keys() & {"write", "read", "increment"}
         if "command" not in self.functions or operations not in (
             {"write", "read"},
             {"increment"},
         ):
             raise CannotRun(f"{self.path}: define command, and either write and read, or increment")
-        for name, function in self.functions.items():
-            is_coroutine, parameters = FUNCTIONS[name]
+        for name, function, (is_coroutine, parameters) in (
+            *((name, function, FUNCTIONS[name]) for name, function in self.functions.items()),
+            *((name, function, ACTION) for name, function in self.actions.items()),
+        ):
             try:
                 inspect.signature(function).bind(*parameters)
                 fits = inspect.iscoroutinefunction(function) == is_coroutine

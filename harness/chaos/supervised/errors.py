@@ -1,4 +1,4 @@
-"""The ways in which a trial ends without a verdict on the server."""
+"""The ways in which a trial ends early."""
 
 
 class CannotRun(Exception):
@@ -7,3 +7,7 @@ class CannotRun(Exception):
 
 class NoVerdict(Exception):
     """The trial shows nothing about the server. The exit code is 3."""
+
+
+class Failure(Exception):
+    """The server has failed. The arguments are the signature and a message."""

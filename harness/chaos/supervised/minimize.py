@@ -7,15 +7,15 @@ from collections.abc import Callable
 from harness.chaos.supervised.outcome import Outcome
 from harness.chaos.supervised.trace import Trace
 
-SECONDS_MAX = 120  # Of real time.
-
 
 class Minimizer:
     """`trace` and `outcome` are always those of the smallest failure so far."""
 
-    def __init__(self, trace: Trace, outcome: Outcome, run: Callable[[Trace], Outcome]):
+    def __init__(
+        self, trace: Trace, outcome: Outcome, run: Callable[[Trace], Outcome], seconds: float
+    ):
         self.trace, self.outcome, self.run = trace, outcome, run
-        self.deadline = time.monotonic() + SECONDS_MAX
+        self.deadline = time.monotonic() + seconds
         self.timed_out = False
 
     def accepts(self, trace: Trace) -> bool:
@@ -23,7 +23,7 @@ class Minimizer:
         if trace == self.trace or self.timed_out:
             return False
         outcome = self.run(trace)
-        if outcome.kind != self.outcome.kind:
+        if outcome.signature != self.outcome.signature:
             return False
         self.trace, self.outcome = trace, outcome
         return True

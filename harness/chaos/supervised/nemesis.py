@@ -28,11 +28,12 @@ class Nemesis:
         self.may_exit: set[int] = set()
         self.exited: set[int] = set()  # They stay down while a fault allows an exit.
         self.had_io_error: set[int] = set()  # Since their start.
+        self.held: set[int] = set()  # The operator keeps them down.
+        self.leaving: set[int] = set()  # The operator expects them to exit.
         self.last = 1  # The node that last acknowledged an update.
         self.sync_watchers: collections.Counter[int | str] = collections.Counter()
         self.injected: collections.Counter[str] = collections.Counter()
         self.effective: set[str] = set()
-        self.kills: collections.Counter[str] = collections.Counter()
         self.files_changed = 0  # By power cuts.
         supervisor.observers.append(self.observe)
 
@@ -61,7 +62,9 @@ class Nemesis:
 
     def accepts_exit(self, node: int) -> bool:
         """Arranges the restart of a node that has exited, if a fault allows the exit."""
-        if node not in self.may_exit:
+        if node in self.leaving:
+            self.held.add(node)
+        elif node not in self.may_exit:
             return False
         self.stop(node)
         self.exited.add(node)
@@ -73,7 +76,7 @@ class Nemesis:
         if node in self.had_io_error and not any(kind.fails_io for kind in kinds):
             self.note(f"restart node {node} after its I/O error")
             self.stop(node)
-        if node not in self.running and not any(
+        if node not in self.running | self.held and not any(
             kind.stops or (kind.allows_exit and node in self.exited) for kind in kinds
         ):
             self.supervisor.start(node, entropy + node, self.commands[node])
@@ -125,7 +128,6 @@ class Nemesis:
             self.effective.add(fault.kind)
         if node in self.running and kind.stops:
             self.stop(node)
-            self.kills["power cuts" if kind.cuts_power else "kills"] += 1
         if kind.strike:
             kind.strike(self, fault, node)
 

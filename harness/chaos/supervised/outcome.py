@@ -2,8 +2,11 @@
 
 import collections
 import dataclasses
+import re
 
 from harness.chaos.supervised.trace import Operation
+
+TOPIC_LENGTH = 160
 
 
 @dataclasses.dataclass
@@ -19,7 +22,7 @@ class Call:
 
 @dataclasses.dataclass
 class Outcome:
-    kind: str = ""  # Of the failure: `history`, `exit` or `service`.
+    signature: str = ""  # Equal for failures of one kind.
     failure: str = ""
     failed_at: float = 0
     undecided: bool = False  # Linearizability is.
@@ -30,12 +33,15 @@ class Outcome:
     conflict: list[Call] = dataclasses.field(default_factory=list)
     why: str = ""  # The checker's reason for the conflict.
     events: list[tuple[float, str]] = dataclasses.field(default_factory=list)
-    logs: list[tuple[float, int, str]] = dataclasses.field(default_factory=list)
+    summary: str = ""  # The events around a failure, if the trial was to explain itself.
     injected: collections.Counter[str] = dataclasses.field(default_factory=collections.Counter)
     effective: set[str] = dataclasses.field(default_factory=set)
-    kills: collections.Counter[str] = dataclasses.field(default_factory=collections.Counter)
     files_changed: int = 0
     all_serve: bool = True  # False if some nodes served no request at the start.
+
+    def account(self) -> str:
+        """The failure, as the reports show it."""
+        return f"{self.signature.partition(':')[0]}: {self.failure}\n{self.summary}".rstrip()
 
 
 def printable(text: str) -> str:
@@ -43,3 +49,13 @@ def printable(text: str) -> str:
     return "".join(
         letter if letter.isprintable() else ascii(letter)[1:-1] for letter in text.expandtabs()
     )
+
+
+def without_numbers(text: str) -> str:
+    """Keeps the part of a message that is the same in every trial."""
+    return " ".join(re.sub(r"\w*\d\w*", "#", printable(text)).split())[:TOPIC_LENGTH]
+
+
+def topic_of(error: AssertionError) -> str:
+    """The details after a colon are no part of a signature."""
+    return without_numbers(str(error).partition(":")[0])

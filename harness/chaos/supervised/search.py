@@ -1,40 +1,26 @@
-"""`chaos --server`: runs the trials, and reports their failures."""
+"""Draws, runs, repeats and minimizes the trials of one server."""
 
 import argparse
 import collections
 import dataclasses
-import os
 import pathlib
-import shlex
-import shutil
-import sys
-import tempfile
-import time
 from collections.abc import Iterator
 
-from harness.chaos.page import write_reports
-from harness.chaos.report import verdict
-from harness.chaos.supervised import explain, faults
+from harness.campaign.engines.trials import Goal, Result
+from harness.chaos.supervised import faults
 from harness.chaos.supervised import trace as traces
 from harness.chaos.supervised.description import Description
-from harness.chaos.supervised.errors import CannotRun
-from harness.chaos.supervised.evidence import Evidence
 from harness.chaos.supervised.minimize import Minimizer
 from harness.chaos.supervised.outcome import Outcome
-from harness.chaos.supervised.trace import Trace
-from harness.chaos.supervised.trial import HISTORY, Target
+from harness.chaos.supervised.trace import NO_FAILURE, Trace
+from harness.chaos.supervised.trial import Target
 from harness.chaos.supervised.worker import first_difference, run_trial
-from harness.chaos.supervised.workload import IN_HISTORY
-from harness.chaos.trial import Result
-from harness.support import installation
 
-CHAOS = installation.command("chaos")
 TRIAL_TIMEOUTS = 20  # The default length of the faults, in election timeouts.
-REPORT_SECONDS = 10
-
-
-def counted(number: int, noun: str) -> str:
-    return f"{number} {noun}{'s' * (number != 1)}"
+NEARBY_MAX = 100
+# A kind of fault that was injected in so many trials must take effect in one.
+TRIALS_ENOUGH = 5
+STATES = {"ok": "that succeeded", "refused": "refused", "unknown": "with an unknown outcome"}
 
 
 def target_of(options: argparse.Namespace) -> Target:
@@ -48,221 +34,125 @@ def target_of(options: argparse.Namespace) -> Target:
     )
 
 
-def result_of(trace: Trace, outcome: Outcome) -> Result:
-    return Result(
-        trace.seed,
-        seconds=outcome.seconds,
-        fell=outcome.failure,
-        undecided=outcome.undecided,
-        no_verdict=outcome.no_verdict,
-        faults=outcome.injected,
-        kills=outcome.kills,
-        leftovers=collections.Counter(),
-        events=outcome.events,
-        calls=collections.Counter(
-            (IN_HISTORY[call.operation.function], call.state) for call in outcome.calls
-        ),
-        answers=sorted(call.ended for call in outcome.calls if call.state == "ok" and call.ended),
+def recorded(trace: Trace, outcome: Outcome) -> Trace:
+    return dataclasses.replace(
+        trace, journal_sha256=outcome.journal_sha256, signature=outcome.signature or NO_FAILURE
     )
 
 
-def size_of(trace: Trace) -> str:
+def proves_nothing(trace: Trace, outcome: Outcome) -> bool:
+    """Whether a replay has passed without repeating the trial that had failed."""
     return (
-        f"{counted(len(trace.faults), 'fault')} and {counted(len(trace.operations), 'operation')}"
+        trace.journal_sha256 not in ("", outcome.journal_sha256)
+        and trace.signature != NO_FAILURE
+        and not (outcome.failure or outcome.no_verdict)
     )
+
+
+def fails_alike(trace: Trace, outcome: Outcome) -> bool:
+    """A trace of release 0.8.0 has no signature, so any failure counts."""
+    return bool(outcome.failure) and trace.signature in ("", outcome.signature)
 
 
 class Search:
+    """`folder` has the files of the trial that ran last. Raises CannotRun."""
+
     def __init__(self, options: argparse.Namespace, scratch: pathlib.Path):
         self.options = options
-        self.first, self.second = scratch / "first", scratch / "second"
+        self.folder, self.second = scratch / "first", scratch / "second"
         self.target = target_of(options)
         self.server = Description(self.target.description, self.target.programs)
-        self.kinds = faults.select(options.faults, faults.FAULTS, self.server.default_faults())
-        self.replayed = options.replay and traces.load(options.replay, self.server)
-        self.results: list[Result] = []
-        self.evidence = Evidence()
-        self.minimized: set[str] = set()  # Kinds of failure.
-        self.saved: dict[int, pathlib.Path] = {}  # Traces, by seed.
+        self.kinds = faults.select(options.faults, self.server.kinds, self.server.default_faults())
+        self.seconds = 0.0  # Virtual ones, also of repetitions and minimization.
+        self.repeated = 0
 
-    def traces(self) -> Iterator[Trace]:
+    def draw(self, seed: int) -> Trace:
         options = self.options
-        if self.replayed:
-            yield self.replayed
-            return
-        end = time.monotonic() + options.seconds
-        for seed in range(options.seed, options.seed + (options.runs or 2**62)):
-            yield traces.draw_trace(
-                seed,
-                self.server,
-                members=options.members,
-                clients=options.clients,
-                seconds=options.round_seconds or TRIAL_TIMEOUTS * self.server.timeout,
-                kinds=self.kinds,
-                pace=options.pace,
-            )
-            if time.monotonic() >= end:
-                return
+        return traces.draw_trace(
+            seed,
+            self.server,
+            members=options.members,
+            clients=options.clients,
+            seconds=options.round_seconds or TRIAL_TIMEOUTS * self.server.timeout,
+            kinds=self.kinds,
+            pace=options.pace,
+        )
 
-    def again(self, seed: int) -> str:
+    def words(self, seed: int) -> list[str]:
+        """The arguments of `chaos` for that trial, apart from --server."""
         options = self.options
-        words = ["--server", options.server, *(("--build", options.build) if options.build else ())]
-        if seed in self.saved:
-            words += ["--replay", self.saved[seed]]
-        else:
-            words += [
-                "--seed",
-                seed,
-                "--runs",
-                1,
-                "--members",
-                options.members,
-                "--clients",
-                options.clients,
-                "--faults",
-                ",".join(self.kinds),
-                "--pace",
-                options.pace,
-            ]
-            words += ["--trial", f"{options.round_seconds:f}s"] if options.round_seconds else []
-        return f"{CHAOS} {shlex.join(map(str, words))}"
+        words = f"--seed {seed} --runs 1 --members {options.members} --clients {options.clients}"
+        words += f" --faults {','.join(self.kinds)} --pace {options.pace}"
+        return (words + (f" --trial {options.round_seconds:f}s" if options.round_seconds else "")).split()
 
-    def run_once(self, trace: Trace, folder: pathlib.Path) -> Outcome:
-        outcome = run_trial(self.target, trace, folder)
-        self.evidence.seconds += outcome.seconds
+    def run_once(self, trace: Trace, folder: pathlib.Path, explains: bool) -> Outcome:
+        outcome = run_trial(dataclasses.replace(self.target, explains=explains), trace, folder)
+        self.seconds += outcome.seconds
         return outcome
 
-    def run_trial(self, trace: Trace, repeats: bool) -> Outcome:
+    def run(self, trace: Trace, repeats: bool) -> Outcome:
         """A failure always runs twice."""
-        outcome = self.run_once(trace, self.first)
+        outcome = self.run_once(trace, self.folder, explains=True)
         if outcome.no_verdict or not (repeats or outcome.failure):
             return outcome
-        other = self.run_once(trace, self.second)
-        difference = first_difference(self.first, self.second)
+        other = self.run_once(trace, self.second, explains=False)
+        difference = first_difference(self.folder, self.second)
         if not difference and (outcome.calls, outcome.failure) != (other.calls, other.failure):
             difference = "the description returned other results for the same responses"
         if difference:
-            return dataclasses.replace(
-                outcome,
-                kind="",
-                failure="",
-                conflict=[],
-                why="",
-                no_verdict=f"the trial does not repeat: {difference}",
-            )
-        self.evidence.repeated += 1
+            reason = f"the trial does not repeat: {difference}"
+            return dataclasses.replace(outcome, signature="", failure="", no_verdict=reason)
+        self.repeated += 1
         return outcome
 
-    def keep(self, trace: Trace, outcome: Outcome, name: str) -> pathlib.Path:
-        """Saves the trial that ran last. Returns the folder."""
-        folder = self.options.out / ("replay" if self.replayed else str(trace.seed))
-        folder.mkdir(exist_ok=True)
-        self.saved[trace.seed] = self.options.replay or folder / name
-        if not self.replayed:
-            traces.save(
-                dataclasses.replace(trace, journal_sha256=outcome.journal_sha256), folder / name
-            )
-        (folder / "timeline.txt").write_text(explain.timeline(outcome))
-        if not outcome.no_verdict:
-            shutil.copy(self.first / HISTORY, folder)
-        return folder
-
-    def minimize(self, trace: Trace, outcome: Outcome) -> Outcome:
-        print(f"  minimizing {size_of(trace)}", flush=True)
-        minimizer = Minimizer(trace, outcome, lambda one: self.run_once(one, self.first))
+    def minimize(self, trace: Trace, outcome: Outcome, seconds: float) -> tuple[Trace, Outcome, bool]:
+        """Returns the smallest trace, its new outcome, and whether the time ran out."""
+        minimizer = Minimizer(
+            trace, outcome, lambda one: self.run_once(one, self.second, explains=False), seconds
+        )
         minimizer.minimize()
-        smallest = minimizer.trace
-        confirmed = self.run_trial(smallest, repeats=True)
-        if confirmed.kind != outcome.kind:
-            print("  not minimized: the smaller trace does not repeat")
-            return outcome
-        self.keep(smallest, confirmed, "minimized.json")
-        limit = ", at the time limit" * minimizer.timed_out
-        print(f"  minimized to {size_of(smallest)}{limit}: {confirmed.failure}")
-        return confirmed
+        return minimizer.trace, self.run(minimizer.trace, repeats=True), minimizer.timed_out
 
-    def explain(self, trace: Trace, outcome: Outcome) -> None:
-        folder = self.keep(trace, outcome, "trace.json")
-        if outcome.no_verdict:
-            print(f"no verdict: seed {trace.seed}: {outcome.no_verdict}")
-        elif outcome.failure or outcome.undecided:
-            print(f"failed: seed {trace.seed}: {outcome.failure or 'linearizability is undecided'}")
-        if outcome.no_verdict or outcome.kind not in self.minimized:
-            if outcome.failure and not self.replayed:
-                self.minimized.add(outcome.kind)
-                outcome = self.minimize(trace, outcome)
-            self.results[-1].explanation = explain.summary(outcome)
-            print(self.results[-1].explanation, end="")
-        print(
-            f"  all operations and log lines: {folder / 'timeline.txt'}\n"
-            f"  rerun: {self.again(trace.seed)}",
-            flush=True,
-        )
-
-    def write_reports(self) -> None:
-        helps = {name: kind.help for name, kind in faults.FAULTS.items()}
-        write_reports(self.results, self.options.out, self.again, self.options.server, helps)
-
-    def run_trials(self) -> None:
-        reported = time.monotonic()
-        for index, trace in enumerate(self.traces()):
-            outcome = self.run_trial(trace, index % self.options.repeat_every == 0)
-            self.results.append(result_of(trace, outcome))
-            self.evidence.add(outcome)
-            print(
-                f"seed {trace.seed}: {outcome.seconds:.0f} s, "
-                f"{counted(outcome.injected.total(), 'fault')}, "
-                f"{len(self.results[-1].answers)} of {len(outcome.calls)} operations succeeded",
-                flush=True,
-            )
-            if trace.journal_sha256:
-                print(
-                    "The trial repeats the recorded one exactly."
-                    if trace.journal_sha256 == outcome.journal_sha256
-                    else "The trial differs from the recorded one: the trace, the server, its "
-                    "description or the system has changed."
-                )
-            if outcome.failure or outcome.undecided or outcome.no_verdict or self.replayed:
-                self.explain(trace, outcome)
-            if outcome.no_verdict or (outcome.failure and self.options.until_fall):
+    def nearby(self, trace: Trace, count: int) -> Iterator[tuple[Trace, Outcome]]:
+        """Yields trials like `trace`, until one fails alike."""
+        for number in range(1, count + 1):
+            variant = traces.vary(trace, number, self.server.timeout)
+            outcome = self.run(variant, repeats=False)
+            yield variant, outcome
+            if fails_alike(trace, outcome):
                 return
-            if time.monotonic() > reported + REPORT_SECONDS:
-                self.write_reports()
-                reported = time.monotonic()
 
-    def run(self) -> int:
-        """Returns the exit code."""
-        interrupted = False
-        try:
-            self.run_trials()
-        except KeyboardInterrupt:
-            interrupted = True
-            print("interrupted")
-            if not self.results:
-                return 130
-        results = self.results
-        failed = any(result.fell for result in results)
-        if not failed and not results[-1].no_verdict and not self.replayed:
-            results[-1].no_verdict = self.evidence.missing(self.server)
-        self.write_reports()
-        print(self.evidence.text(sum(os.times()[:4])))
-        print(f"report: {self.options.out / 'report.html'}\n{verdict(results)}")
-        return (
-            130
-            if interrupted
-            else 1
-            if failed
-            else 3
-            if any(result.undecided or result.no_verdict for result in results)
-            else 0
+    def goals(self, outcome: Outcome) -> dict[str, Goal]:
+        """What trials without a failure must show, to have tested the server at all."""
+        server = self.server
+        functions = [server.update, *["read"] * (server.update == "write" and not server.stale_reads)]
+        succeeded = {
+            call.operation.function for call in outcome.calls if call.in_trace and call.state == "ok"
+        }
+        return {
+            **{f"a successful {name} among the faults": Goal(name in succeeded) for name in functions},
+            "an effect of any fault": Goal(len(outcome.effective)),
+            **{
+                f"an effect of the fault {name}": Goal(name in outcome.effective, 1, TRIALS_ENOUGH)
+                for name in outcome.injected
+            },
+        }
+
+    def result(self, trace: Trace, outcome: Outcome, is_drawn: bool = True) -> Result:
+        calls = collections.Counter(
+            f"{call.operation.function}s {STATES[call.state]}" for call in outcome.calls
         )
-
-
-def run(options: argparse.Namespace) -> int:
-    try:
-        options.out.mkdir(parents=True, exist_ok=True)
-        with tempfile.TemporaryDirectory(prefix="running-", dir=options.out) as scratch:
-            return Search(options, pathlib.Path(scratch)).run()
-    except (CannotRun, OSError) as error:
-        print(f"{CHAOS}: {error}", file=sys.stderr)
-        return 2
+        return Result(
+            trace.seed,
+            len(outcome.calls) + outcome.injected.total(),
+            {
+                "virtual seconds": round(outcome.seconds),
+                **calls,
+                **{f"faults: {name}": times for name, times in outcome.injected.items()},
+            },
+            self.goals(outcome) if is_drawn and not (outcome.failure or outcome.no_verdict) else {},
+            outcome.signature,
+            outcome.failure,
+            outcome.no_verdict,
+            outcome.undecided,
+        )

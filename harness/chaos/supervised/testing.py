@@ -16,7 +16,9 @@ from harness.chaos.supervised.description import SHIPPED
 from harness.support.namespaces import why_not_supervised
 from harness.support.paths import ROOT
 
-KV_SERVER = (SHIPPED / "kv_server.py").read_text()
+OPTIONAL = "# The rest is optional"
+WHOLE_KV_SERVER = (SHIPPED / "kv_server.py").read_text()
+KV_SERVER = WHOLE_KV_SERVER.partition(OPTIONAL)[0]
 
 
 class ServerCase(unittest.TestCase):

@@ -8,9 +8,10 @@ from typing import Any
 
 from harness.chaos.supervised.description import Description
 from harness.chaos.supervised.errors import CannotRun
-from harness.chaos.supervised.faults import FAULTS, LAST, Fault
+from harness.chaos.supervised.faults import LAST, Fault
 
 FORMAT = 1
+NO_FAILURE = "none"
 MEMBERS_MAX = 99
 SECONDS_MAX = 10**6
 
@@ -32,6 +33,7 @@ class Trace:
     faults: list[Fault]
     operations: list[Operation]
     journal_sha256: str = ""  # Of the trial that was recorded.
+    signature: str = ""  # Of its failure, or NO_FAILURE.
 
 
 def draw_operation(
@@ -68,7 +70,7 @@ def draw_trace(
     at = draw.uniform(0, min(2 * unit, seconds))
     while at < seconds:
         name = draw.choice(kinds)
-        faults.append(FAULTS[name].draw(draw, round(at, 4), name, members, unit))
+        faults.append(server.kinds[name].draw(draw, round(at, 4), name, members, unit))
         at += draw.expovariate(1 / (2 * unit))
     draw = random.Random(f"{seed}/operations")
     operations: list[Operation] = []
@@ -80,6 +82,20 @@ def draw_trace(
     ) < seconds:
         operations.append(draw_operation(draw, round(at, 6), len(operations) + 1, members, server))
     return Trace(seed, members, seconds, faults, operations)
+
+
+def vary(trace: Trace, number: int, timeout: float) -> Trace:
+    """Returns the trace with another seed, a later start, and slightly other times."""
+    draw = random.Random(f"{trace.seed}/nearby {number}")
+    later = draw.uniform(0, timeout)
+    spread = timeout * draw.choice((0, 0, 0.001, 0.01, 0.1))
+    end = min(round(trace.seconds + later, 6), SECONDS_MAX)
+
+    def moved(steps: list[Any]) -> list[Any]:
+        times = (round(step.at + later + draw.uniform(-spread, spread), 6) for step in steps)
+        return [dataclasses.replace(step, at=min(max(at, 0), end)) for step, at in zip(steps, times)]
+
+    return Trace(trace.seed + number, trace.members, end, moved(trace.faults), moved(trace.operations))
 
 
 def save(trace: Trace, path: pathlib.Path) -> None:
@@ -113,6 +129,7 @@ def validate(trace: Trace, server: Description) -> None:
         f"members must be from 1 to {MEMBERS_MAX}",
     )
     require(are_times(trace.seconds), "seconds must be a time")
+    require(isinstance(trace.signature, str), "signature must be a string")
 
     def is_node(node: object) -> bool:
         return type(node) is int and 1 <= node <= trace.members
@@ -123,7 +140,7 @@ def validate(trace: Trace, server: Description) -> None:
             f"fault {number} has a time outside the trial",
         )
         require(
-            fault.kind in FAULTS and fault.waits_for in ("", "update", "fsync"),
+            fault.kind in server.kinds and fault.waits_for in ("", "update", "fsync"),
             f"fault {number} has an unknown kind or waits_for",
         )
         require(

@@ -1,17 +1,19 @@
 """Runs one trace: the start, the faults and operations, and the recovery."""
 
-import collections
 import dataclasses
 import hashlib
 import os
 import pathlib
+import shutil
 import signal
 
+from harness.chaos.supervised import explain, inspection
+from harness.chaos.supervised.actions import Operator
 from harness.chaos.supervised.client import Client, Expired
 from harness.chaos.supervised.description import Description
-from harness.chaos.supervised.errors import NoVerdict
+from harness.chaos.supervised.errors import Failure, NoVerdict
 from harness.chaos.supervised.nemesis import Nemesis
-from harness.chaos.supervised.outcome import Call, Outcome, printable
+from harness.chaos.supervised.outcome import Call, Outcome, printable, topic_of
 from harness.chaos.supervised.supervisor import (
     FIRST_CLIENT,
     SECOND,
@@ -23,6 +25,7 @@ from harness.chaos.supervised.trace import Operation, Trace
 from harness.chaos.supervised.workload import Workload
 
 JOURNAL, HISTORY = "journal", "history.jsonl"
+TIMELINE, FILES = "timeline.txt", "files"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -33,10 +36,8 @@ class Target:
     programs: dict[str, str]
     raftproof: str
     supervisor: str
-
-
-class Failure(Exception):
-    """Its arguments are the kind of the failure and a message."""
+    explains: bool = False  # Writes the timeline, and after a failure the summary and the files.
+    stop_at: float | None = None  # When to leave the processes to a debugger.
 
 
 class Trial:
@@ -56,14 +57,11 @@ class Trial:
         self.limit = max(60, 40 * server.timeout)
         self.started = False
         self.declined: set[str] = set()
-        self.unfinished_lines: dict[tuple[int, str], bytes] = collections.defaultdict(bytes)
+        self.operator = Operator(self.nemesis, server, trace.seed, self.limit)
+        self.log = explain.Log(folder / "log")
 
     def note(self, line: str) -> None:
         self.outcome.events.append((self.supervisor.now / SECOND, line))
-
-    def log(self, time: int, node: int, line: bytes) -> None:
-        text = printable(line.decode(errors="backslashreplace").rstrip())
-        self.outcome.logs.append((time / SECOND, node, text))
 
     def observe(self, event: Event) -> None:
         if event.kind == "declined":
@@ -71,18 +69,15 @@ class Trial:
         elif event.id >= FIRST_CLIENT:
             return
         elif event.kind in ("stdout", "stderr"):
-            key = event.id, event.kind
-            *lines, self.unfinished_lines[key] = (self.unfinished_lines[key] + event.data).split(
-                b"\n"
-            )
-            for line in lines:
-                self.log(event.time, event.id, line)
+            self.log.add(event)
         elif event.kind == "exit":
             code = os.waitstatus_to_exitcode(int(event.data))
             how = f"code {code}" if code >= 0 else f"signal {-code} ({signal.strsignal(-code)})"
             if not self.nemesis.accepts_exit(event.id):
-                raise Failure("exit", f"node {event.id} exited with {how}")
-            self.note(f"node {event.id} exited with {how}, which a fault allows")
+                cause = self.log.cause_of_exit(event.id, event.time, by_signal=code < 0)
+                signature = f"exit: {how.partition(' (')[0]}" + f": {cause}" * bool(cause)
+                raise Failure(signature, f"node {event.id} exited with {how}")
+            self.note(f"node {event.id} exited with {how}, which is allowed")
 
     async def set_up(self) -> None:
         command = ["/bin/sh", "-ec", self.server.call("setup", self.nodes)]
@@ -99,7 +94,7 @@ class Trial:
 
     async def retry_before(self, deadline: int, failure: str) -> None:
         if self.supervisor.now >= deadline:
-            raise Failure("service", failure)
+            raise Failure("service: no_recovery", failure)
         await self.supervisor.sleep_until(self.supervisor.now + nanos(self.server.timeout / 2))
 
     async def prepare(self) -> None:
@@ -156,6 +151,21 @@ class Trial:
             await self.retry_before(deadline, self.unserved(call))
             nodes, index = list(self.nodes), index + 1
 
+    async def check_replicas(self) -> None:
+        """Replicas may need time to converge."""
+        deadline = self.supervisor.now + nanos(self.limit)
+        while "check_replicas" in self.server.functions:
+            state, reason = await self.workload.attempt("check_replicas", self.supervisor.now, self.nodes)
+            if state == "ok":
+                return
+            if state == "violated" and self.supervisor.now >= deadline:
+                raise Failure(f"check: replicas: {topic_of(reason)}", printable(self.server.locate(reason)))
+            await self.retry_before(deadline, f"check_replicas failed for {self.limit:g} s: {reason}")
+
+    async def stop_at(self, seconds: float) -> None:
+        await self.supervisor.sleep_until(nanos(seconds))
+        inspection.leave_to_debugger(self.supervisor)
+
     async def play(self) -> None:
         supervisor, trace, timeout = self.supervisor, self.trace, self.server.timeout
         await self.start()
@@ -164,7 +174,9 @@ class Trial:
         await supervisor.gather(
             [
                 *(
-                    self.nemesis.inject(fault, begin, end, nanos(2 * timeout))
+                    self.operator.perform(fault, begin, end)
+                    if fault.kind in self.server.actions
+                    else self.nemesis.inject(fault, begin, end, nanos(2 * timeout))
                     for fault in trace.faults
                 ),
                 *(self.operate(operation, begin) for operation in trace.operations),
@@ -182,35 +194,48 @@ class Trial:
                 self.read_back(key, index, serving, deadline)
                 for index, key in keys[first : first + 16]
             )
+        await self.check_replicas()
 
-    def fail(self, kind: str, message: str) -> None:
+    def fail(self, signature: str, message: str) -> None:
         declined = f"; not supported: {', '.join(sorted(self.declined))}" * bool(self.declined)
         if self.started:
-            self.outcome.kind, self.outcome.failure = kind, message
+            self.outcome.signature, self.outcome.failure = signature, message
         else:
             self.outcome.no_verdict = f"the cluster did not start to serve: {message}{declined}"
 
-    def run(self) -> Outcome:
-        """Raises CannotRun."""
+    def play_to_the_end(self) -> None:
         outcome, nemesis = self.outcome, self.nemesis
+        if self.target.stop_at:
+            self.supervisor.spawn(self.stop_at(self.target.stop_at))
         try:
             try:
                 self.supervisor.run(self.play())
             except Failure as failure:
                 self.fail(*failure.args)
-            outcome.effective = nemesis.kinds_with_effect()
+            outcome.effective = nemesis.kinds_with_effect() | self.operator.completed
         except NoVerdict as reason:
             outcome.no_verdict = str(reason)
+        self.log.finish(self.supervisor.now)
+        outcome.failed_at = outcome.seconds = self.supervisor.now / SECOND
+        outcome.injected = nemesis.injected + self.operator.begun
+        outcome.files_changed, outcome.calls = nemesis.files_changed, self.workload.calls
+
+    def run(self) -> Outcome:
+        """Raises CannotRun."""
+        outcome, files = self.outcome, self.folder / FILES
+        shutil.rmtree(files, ignore_errors=True)
+        (self.folder / HISTORY).unlink(missing_ok=True)
+        try:
+            self.play_to_the_end()
+            if not outcome.no_verdict:
+                self.workload.judge(self.target.raftproof, self.folder / HISTORY, outcome)
+            if self.target.explains and (outcome.failure or outcome.no_verdict):
+                inspection.copy_files(self.supervisor, self.nemesis.commands, files)
         finally:
             self.supervisor.close()
-        for (node, _), line in self.unfinished_lines.items():
-            if line:
-                self.log(self.supervisor.now, node, line)
-        outcome.failed_at = outcome.seconds = self.supervisor.now / SECOND
-        outcome.injected, outcome.kills = nemesis.injected, nemesis.kills
-        outcome.files_changed, outcome.calls = nemesis.files_changed, self.workload.calls
         with open(self.folder / JOURNAL, "rb") as journal:
             outcome.journal_sha256 = hashlib.file_digest(journal, "sha256").hexdigest()
-        if not outcome.no_verdict:
-            self.workload.judge(self.target.raftproof, self.folder / HISTORY, outcome)
+        if self.target.explains:
+            outcome.summary = explain.summary(outcome, self.log, files)
+            explain.write_timeline(outcome, self.log, self.folder / TIMELINE)
         return outcome

@@ -30,11 +30,17 @@ class Workload:
         self.probes = itertools.count(1)
 
     async def attempt(self, name: str, entropy: int, *arguments: object) -> tuple[str, Any]:
-        """Returns `ok` and the result, or another state and the reason."""
+        """Returns `ok` and the result, or another state and the reason, or a check's error."""
         deadline = self.supervisor.now + nanos(PATIENCE * self.server.timeout)
         client = Client(self.supervisor, self.server, deadline, entropy)
         try:
-            return "ok", await self.server.functions[name](client, *arguments)
+            result = await self.server.functions[name](client, *arguments)
+            if name in IN_HISTORY and result is not False and not client.answered:
+                raise NoVerdict(
+                    f"{self.server.path}: {name} returned without a response of a node; "
+                    "does it lack an `await`, or catch an OSError?"
+                )
+            return "ok", result
         except Expired as error:
             reason = f"timed out; {error}" if error.args else "timed out"
         except OSError as error:
@@ -42,6 +48,8 @@ class Workload:
         except (CannotRun, NoVerdict):
             raise
         except Exception as error:
+            if name == "check_replicas" and isinstance(error, AssertionError):
+                return "violated", error
             raise NoVerdict(self.server.locate(error)) from None
         return "unknown" if client.reached else "refused", printable(reason)
 
@@ -129,7 +137,7 @@ class Workload:
             if call in conflict or (call.operation.key, call.operation.value) in seen
         ]
         last = outcome.conflict[-1]
-        outcome.kind, outcome.failed_at = "history", last.ended or outcome.seconds
+        outcome.signature, outcome.failed_at = "linearizability: conflict", last.ended or outcome.seconds
         outcome.failure = "the history is not linearizable"
         if (
             last.operation.function == "read"
@@ -140,3 +148,7 @@ class Workload:
             )
         ):
             outcome.failure += ": a read misses an acknowledged write"
+            outcome.signature = "linearizability: missing_write"
+        elif any(call.state == "refused" for call in outcome.conflict):
+            outcome.failure += ": a refused write took effect"
+            outcome.signature = "linearizability: refused_write"
