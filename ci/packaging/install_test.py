@@ -5,6 +5,7 @@
 
 import os
 import pathlib
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -118,10 +119,23 @@ class InstallTest(unittest.TestCase):
         source.write_text("".join(
             (ROOT / "harness/node_sim" / name).read_text()
             for name in ("example/bank.cc", "program_main.cc")))
-        for build in (self.with_pkg_config, self.with_cmake):
-            program = build(tool("clang++"), "simulator", source)
-            self.assertIn("no violation", self.succeeds(
-                program, "run", "--runs", "3", "--out", self.scratch / "out"))
+        program = self.with_pkg_config(tool("clang++"), "simulator", source)
+        self.assertIn("no violation", self.succeeds(
+            program, "run", "--runs", "3", "--out", self.scratch / "out"))
+
+    def test_the_cmake_project_of_a_state_machine(self):
+        examples = self.prefix / layout.SHARE / "examples"
+        layout.install_examples(examples)
+        project = shutil.copytree(examples / "harness/node_sim/example",
+                                  self.scratch / "project")
+        self.succeeds("cmake", "-S", project, "-B", project / "build",
+                      f"-DCMAKE_CXX_COMPILER={tool('clang++')}",
+                      f"-DCMAKE_PREFIX_PATH={self.prefix}")
+        self.succeeds("cmake", "--build", project / "build")
+        self.assertIn("applies_retries_twice.textproto: passed", self.succeeds(
+            "ctest", "--verbose", cwd=project / "build"))
+        self.assertIn("no violation", self.succeeds(
+            project / "build/bank", "run", "--runs", "3", cwd=project))
 
     def test_scenarios(self):
         program = self.with_pkg_config(

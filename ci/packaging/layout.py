@@ -36,7 +36,8 @@ RELEASED = ("etcd/*.go", "hashicorp/*.go", "libraft/*.c", "libraft/*.inc", "pysy
 EXAMPLES = ("raft/example/CMakeLists.txt", "raft/example/*.cc", "raft/example/kv/*",
             "raft/example/sqlite/*", "harness/conformance/sqlite/*",
             "harness/node_sim/example/*.cc", "harness/node_sim/example/*.h",
-            "harness/node_sim/*_main.cc")
+            "harness/node_sim/example/CMakeLists.txt",
+            "harness/node_sim/example/traces/*", "harness/node_sim/*_main.cc")
 MANUAL = ("README.md", "CHANGELOG.md", "LICENSE", "docs/**/*")
 IMAGE = re.compile(r"!\[[^\]]*\]\((?!\w+:)([^)\s]+)\)")
 # The programs contain code of these libraries. The patterns match the license
