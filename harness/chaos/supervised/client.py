@@ -2,6 +2,7 @@
 
 import http.client
 import io
+import ipaddress
 import os
 import re
 import subprocess
@@ -13,6 +14,7 @@ from harness.chaos.supervised.description import Description
 from harness.chaos.supervised.supervisor import Event, Supervisor, nanos
 
 T = TypeVar("T")
+Port = int | str  # A number on 127.0.0.1, or a string such as "10.0.0.2:7000".
 # Takes the bytes so far and whether they are all. Returns a result and the length of its bytes.
 Parser = Callable[[bytes, bool], tuple[T, int] | None]
 
@@ -28,6 +30,10 @@ class Received(io.BytesIO):
 
 def encoded(data: str | bytes) -> bytes:
     return data.encode() if isinstance(data, str) else data
+
+
+def host_and_port(port: Port) -> str:
+    return f"127.0.0.1:{port}" if type(port) is int else str(port)
 
 
 def http_response(received: bytes, closed: bool) -> tuple[tuple[int, bytes], int] | None:
@@ -49,15 +55,17 @@ def http_response(received: bytes, closed: bool) -> tuple[tuple[int, bytes], int
 class Connection:
     """It stays open until `close`, which is public interface, or until a request on it fails."""
 
-    def __init__(self, supervisor: Supervisor, port: int):
-        if type(port) is not int or not 0 < port < 65536:
+    def __init__(self, supervisor: Supervisor, port: Port):
+        host, _, number = host_and_port(port).partition(":")
+        if not number.isdecimal() or not 0 < int(number) < 65536:
             raise ValueError(f"{port!r} is not a port")
+        address = int(ipaddress.IPv4Address(host))
         self.supervisor, self.port = supervisor, port
         self.stream = -next(supervisor.numbers)
         self.events = supervisor.inboxes[self.stream] = []
         self.unread = b""
         self.is_open, self.is_busy = True, False
-        supervisor.send("dial", self.stream, port)
+        supervisor.send("dial", self.stream, address, int(number))
 
     def __enter__(self) -> "Connection":
         return self
@@ -91,7 +99,7 @@ class Client:
         self.reached = False  # True if a node may have received something.
         self.answered = False  # True if a node has responded, or a program has connected.
 
-    async def connect(self, port: int) -> Connection:
+    async def connect(self, port: Port) -> Connection:
         """Returns a connection that can stand in for the port, also in later operations."""
         return Connection(self._supervisor, port)
 
@@ -103,7 +111,7 @@ class Client:
             await self._supervisor.sleep_until(min(end, self._deadline))
 
     async def request(
-        self, port: int | Connection, data: str | bytes, pattern: str | bytes
+        self, port: Port | Connection, data: str | bytes, pattern: str | bytes
     ) -> re.Match[bytes]:
         """Sends `data`, and reads the response up to the end of the first match."""
         expression = re.compile(encoded(pattern), re.DOTALL)
@@ -116,7 +124,7 @@ class Client:
 
     async def http(
         self,
-        port: int | Connection,
+        port: Port | Connection,
         method: str,
         path: str,
         body: str | bytes = b"",
@@ -125,7 +133,7 @@ class Client:
         """Returns the status and the body. It does not follow redirects."""
         body = encoded(body)
         fields = {
-            "Host": f"127.0.0.1:{port.port if isinstance(port, Connection) else port}",
+            "Host": host_and_port(port.port if isinstance(port, Connection) else port),
             "Connection": "keep-alive" if isinstance(port, Connection) else "close",
             "Content-Length": str(len(body)),
             **(headers or {}),
@@ -166,7 +174,7 @@ class Client:
             raise TimeoutError("timed out")
         await self._supervisor.wait(key, min(self._deadline, since + self._patience))
 
-    async def _exchange(self, port: int | Connection, data: bytes, parse: Parser[T]) -> T:
+    async def _exchange(self, port: Port | Connection, data: bytes, parse: Parser[T]) -> T:
         """Requests on one connection take turns."""
         since = self._supervisor.now
         if not isinstance(port, Connection):

@@ -2,6 +2,7 @@
 
 import dataclasses
 import random
+import signal
 from collections.abc import Callable, Collection
 from typing import Any
 
@@ -9,6 +10,7 @@ from harness.chaos.supervised.errors import CannotRun
 from harness.chaos.supervised.supervisor import Supervisor, nanos
 
 LAST = "last"  # The node that last acknowledged an update.
+GRACE_SECONDS = 30  # From SIGTERM to SIGKILL, as in Kubernetes.
 
 
 @dataclasses.dataclass(frozen=True)
@@ -84,6 +86,25 @@ def reset(nemesis: Any, fault: Fault, node: int) -> None:
         nemesis.supervisor.send("reset", node, other)
 
 
+def terminate(nemesis: Any, fault: Fault, node: int) -> None:
+    supervisor = nemesis.supervisor
+    deadline = supervisor.now + nanos(GRACE_SECONDS)
+
+    async def enforce() -> None:
+        await supervisor.wait(("stop", node), deadline)
+        if supervisor.now >= deadline:
+            nemesis.note(f"kill node {node}, {GRACE_SECONDS} s after SIGTERM")
+            nemesis.accepts_exit(node, crashed=False)
+
+    if node in nemesis.running:
+        supervisor.send("signal", node, signal.SIGTERM.value)
+        supervisor.spawn(enforce())
+
+
+def set_clock(supervisor: Supervisor, node: int, faults: list[Fault]) -> None:
+    supervisor.send("clock", node, sum(nanos(fault.delay) for fault in faults))
+
+
 def sends(verb: str, *words: str) -> Callable[[Any, Fault, int], None]:
     return lambda nemesis, fault, node: nemesis.supervisor.send(verb, node, *words)
 
@@ -144,6 +165,19 @@ FAULTS = {
         count="stalled",
     ),
     "pause": Kind("pause members", "pause {}", hits_some=0.25),
+    "clock": Kind(
+        "set a member's real clock ahead or back, and correct it later",
+        "move the real clock of {} by {delay:+g} s",
+        hits_some=0.25,
+        delays=(-100, 100),
+        sustain=set_clock,
+    ),
+    "term": Kind(
+        "send SIGTERM to some or all members, and restart those that exit",
+        "send SIGTERM to {}",
+        strike=terminate,
+        **CRASH | {"stops": False, "allows_exit": True},
+    ),
     "kill": Kind("kill -9 some or all members", "kill {}", **CRASH),
     "power": power_cut("power", "power cut: kill -9 and lose unsynced data", "cut the power of {}"),
     "names": power_cut(

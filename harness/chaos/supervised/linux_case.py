@@ -4,9 +4,10 @@ import pathlib
 import subprocess
 import sys
 import tempfile
+from collections.abc import Iterable
 
 from harness.chaos.supervised import testing
-from harness.chaos.supervised.supervisor import SECOND, Supervisor
+from harness.chaos.supervised.supervisor import Supervisor, nanos
 
 # What every script can use.
 PRELUDE = '''
@@ -68,6 +69,8 @@ def python(script: str, native: bool) -> list[str]:
 class LinuxCase(testing.ServerCase):
     """A script starts in an empty folder, and may use any port."""
 
+    maxDiff = None
+
     def natively(self, script: str) -> str:
         """Returns the output."""
         done = subprocess.run(
@@ -82,17 +85,32 @@ class LinuxCase(testing.ServerCase):
         self.assertEqual((done.returncode, done.stderr), (0, ""), f"on Linux:\n{done.stdout}")
         return done.stdout
 
-    def supervised(self, script: str, seed: int = 1) -> str:
-        """Returns the output of the script as node 1."""
+    def supervised(
+        self, script: str, seed: int = 1, peer: str = "", commands: Iterable[tuple[float, str]] = ()
+    ) -> str:
+        """Returns the output until the script ends as node 1.
+
+        `peer` is the script of node 2. `commands` are for the supervisor, each at its time;
+        `start` starts node 2 again.
+        """
         program = pathlib.Path(self.programs[1]).with_name("raftproof_supervisor")
         supervisor = Supervisor(str(program), seed, self.folder / "journal")
+        streams = {"stdout": "", "stderr": "", "exit": ""}
+
+        def start(node: int, text: str) -> None:
+            supervisor.start(node, node, (python(text, native=False), ["PATH=/usr/bin:/bin"]))
+
         try:
-            supervisor.start(1, 1, (python(script, native=False), ["PATH=/usr/bin:/bin"]))
-            streams = {"stdout": "", "stderr": "", "exit": ""}
-            while not streams["exit"] and supervisor.now < VIRTUAL_SECONDS_MAX * SECOND:
-                for event in supervisor.query("run", VIRTUAL_SECONDS_MAX * SECOND):
-                    if event.kind in streams:
-                        streams[event.kind] += event.data.decode()
+            start(1, script)
+            for at, command in (*[(0, "start")] * bool(peer), *commands, (VIRTUAL_SECONDS_MAX, "")):
+                while not streams["exit"] and supervisor.now < nanos(at):
+                    for event in supervisor.query("run", nanos(at)):
+                        if event.kind in streams and (event.kind, event.id) != ("exit", 2):
+                            streams[event.kind] += event.data.decode()
+                if command == "start":
+                    start(2, peer)
+                elif command:
+                    supervisor.send(command)
         finally:
             supervisor.close()
         output = streams.pop("stdout")

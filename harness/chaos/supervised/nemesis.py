@@ -56,15 +56,16 @@ class Nemesis:
 
     def stop(self, node: int) -> None:
         self.supervisor.send("kill", node)
+        self.supervisor.notify(("stop", node))
         self.running.discard(node)
         self.may_exit.discard(node)
         self.had_io_error.discard(node)
 
-    def accepts_exit(self, node: int) -> bool:
+    def accepts_exit(self, node: int, crashed: bool) -> bool:
         """Arranges the restart of a node that has exited, if a fault allows the exit."""
         if node in self.leaving:
             self.held.add(node)
-        elif node not in self.may_exit:
+        elif node not in (self.had_io_error if crashed else self.may_exit):
             return False
         self.stop(node)
         self.exited.add(node)
@@ -99,14 +100,9 @@ class Nemesis:
         """`entropy` selects the random numbers of the nodes that start."""
         for node in self.commands:
             self.apply_to_node(node, entropy)
-        power_cuts = [name for name, kind in self.kinds.items() if kind.cuts_power]
         for source, target in itertools.permutations(self.commands, 2):
-            # Without power, a machine does not even close its connections.
-            cut = (
-                self.hitting(source, "cut") != self.hitting(target, "cut")
-                or self.hitting(source, "oneway", *power_cuts)
-                or self.hitting(target, *power_cuts)
-            )
+            apart = self.hitting(source, "cut") != self.hitting(target, "cut")
+            cut = apart or self.hitting(source, "oneway")
             delay = longest_delay(self.hitting(source, "delay") + self.hitting(target, "delay"))
             self.supervisor.send("link", source, target, int(bool(cut)), delay)
 

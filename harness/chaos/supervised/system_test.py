@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Tests what programs see of the system under the supervisor."""
 
+import re
 import socket
 import sys
 
@@ -141,14 +142,47 @@ assert [name for _, name in socket.if_nameindex()] == ["lo"]
 """,
             )
 
+    def test_a_failure_names_the_calls_that_are_not_modelled(self):
+        script = PWRITE + """
+libc.semget(0, 1, 0o600)
+libc.syscall(999)
+signal.setitimer(signal.ITIMER_PROF, 1)
+fcntl.fcntl(os.pipe()[0], fcntl.F_SETOWN, os.getpid())
+socket.socket().setsockopt(socket.SOL_SOCKET, socket.SO_RCVLOWAT, 9)
+"""
+        output = self.run_script(1, script, faults=POWER_CUT).split("rerun:")[0]
+        self.assertEqual(
+            set(re.findall("node 1 uses (.*), which is not modelled", output)),
+            {
+                "semget",
+                "system call 999",
+                "a timer of CPU time",
+                "fcntl for SIGIO",
+                "socket option 18 of level 1",
+            },
+        )
+
+    def test_work_takes_little_time_and_a_busy_poll_much(self):
+        self.supervised("""
+file = os.open("log", os.O_RDWR | os.O_CREAT)
+os.ftruncate(file, 20_000)
+poller, begin = select.epoll(), time.monotonic()
+while os.read(file, 1):
+    poller.poll(0)
+for _ in range(100_000):
+    time.time()
+assert time.monotonic() - begin < 0.1
+for polls in range(20_000):
+    poller.poll(0)
+assert time.monotonic() - begin > 1
+""")
+
     def test_what_is_not_supported_is_named(self):
         for script, message in (
-            ("signal.alarm(9)", "of node 1 uses the system call alarm"),
-            ("socket.socket(type=socket.SOCK_DGRAM).bind(('', 7002))", "uses bind for UDP"),
             ("socket.socket(socket.AF_INET6)", "exited with code 1; not supported: IPv6"),
             (
                 "for a in open('a', 'w'), open('a'): fcntl.flock(a, fcntl.LOCK_EX)",
-                "blocks in the system call flock",
+                "blocks in flock",
             ),
             ("while True: pass", "of node 1 has run for 5 CPU seconds without waiting"),
         ):

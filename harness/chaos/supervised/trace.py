@@ -136,7 +136,9 @@ def validate(trace: Trace, server: Description) -> None:
 
     for number, fault in enumerate(trace.faults, 1):
         require(
-            are_times(fault.at, fault.seconds, fault.delay) and fault.at <= trace.seconds,
+            are_times(fault.at, fault.seconds)
+            and are_times(abs(fault.delay) if fault.kind == "clock" else fault.delay)
+            and fault.at <= trace.seconds,
             f"fault {number} has a time outside the trial",
         )
         require(

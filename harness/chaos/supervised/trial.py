@@ -66,6 +66,8 @@ class Trial:
     def observe(self, event: Event) -> None:
         if event.kind == "declined":
             self.declined.add(event.data.decode())
+        elif event.kind == "unmodelled":
+            self.note(f"node {event.id} uses {event.data.decode()}, which is not modelled")
         elif event.id >= FIRST_CLIENT:
             return
         elif event.kind in ("stdout", "stderr"):
@@ -73,7 +75,7 @@ class Trial:
         elif event.kind == "exit":
             code = os.waitstatus_to_exitcode(int(event.data))
             how = f"code {code}" if code >= 0 else f"signal {-code} ({signal.strsignal(-code)})"
-            if not self.nemesis.accepts_exit(event.id):
+            if not self.nemesis.accepts_exit(event.id, code < 0 and code != -signal.SIGTERM):
                 cause = self.log.cause_of_exit(event.id, event.time, by_signal=code < 0)
                 signature = f"exit: {how.partition(' (')[0]}" + f": {cause}" * bool(cause)
                 raise Failure(signature, f"node {event.id} exited with {how}")

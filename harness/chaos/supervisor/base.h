@@ -22,6 +22,12 @@ inline constexpr Nanos kNever = UINT64_MAX;
 inline constexpr int kDriver = 0;
 inline constexpr int kFirstClient = 1000;
 
+// Stands for a machine in the key of random numbers. The numbers of clients
+// change when a trace loses an operation.
+inline uint64_t PlaceOf(int machine) {
+  return machine < kFirstClient ? machine : kDriver;
+}
+
 // Owns a file descriptor. A negative number means none.
 class Fd {
  public:
@@ -50,7 +56,8 @@ enum Purpose : uint64_t {
   kLatency,
   kSync,
   kDiskError,
-  kTear
+  kTear,
+  kBoot
 };
 
 // A stream of random numbers (SplitMix64) that depends only on its key. Most

@@ -4,6 +4,7 @@
 #include <linux/audit.h>
 #include <linux/seccomp.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -11,27 +12,29 @@
 #include <cstddef>
 #include <map>
 
+#include "harness/chaos/supervisor/calls_untrapped.h"
+#include "harness/chaos/supervisor/local_socket.h"
 #include "harness/chaos/supervisor/sandbox.h"
 
 namespace harness::supervisor {
 namespace {
 
 constexpr int64_t kSecondsMax = 4'000'000'000;  // Sums of times must fit.
+constexpr int kRestartError = 512;              // The kernel's ERESTARTSYS.
 
 const std::map<long, Handler>& Handlers() {
   static const std::map<long, Handler> handlers = [] {
     std::map<long, Handler> all;
     for (const CallTable& table :
-         {AioCalls(), FileCalls(), NameCalls(), ProcessCalls(), SocketCalls(),
-          TransferCalls(), WaitCalls()}) {
+         {AioCalls(), FileCalls(), FutexCalls(), NameCalls(), ProcessCalls(),
+          SignalCalls(), SocketCalls(), TimerCalls(), TransferCalls(),
+          WaitCalls()}) {
       for (const auto& [number, handler] : table) all[number] = handler;
     }
     return all;
   }();
   return handlers;
 }
-
-constexpr uint64_t Bit(int signal) { return uint64_t{1} << (signal - 1); }
 
 uint64_t SignalSet(const std::string& status, const std::string& field) {
   return std::stoull(status.substr(status.find("\n" + field) + 8), nullptr, 16);
@@ -45,9 +48,12 @@ std::string StatusOf(const Thread& thread) {
 
 World::World(uint64_t trial_seed, Fd journal)
     : seed(trial_seed),
+      clock(seed),
       channel(clock, std::move(journal)),
-      network(seed, clock, channel),
-      processes(channel, network),
+      links(seed, clock),
+      network(clock, channel, links, sockets),
+      datagrams(channel, links, sockets),
+      processes(channel),
       standard_output(open(kStandardOutput, O_RDWR | O_CLOEXEC)),
       standard_error(open(kStandardError, O_RDWR | O_CLOEXEC)) {}
 
@@ -57,10 +63,21 @@ std::vector<sock_filter> SeccompFilter() {
       BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, AUDIT_ARCH_X86_64, 1, 0),
       BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS),
       BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr))};
-  for (const auto& [number, handler] : Handlers()) {
-    filter.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K,
-                              static_cast<uint32_t>(number), 0, 1));
-    filter.push_back(BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE));
+  const auto decide = [&](uint32_t value, uint32_t action) {
+    filter.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 0, 1));
+    filter.push_back(BPF_STMT(BPF_RET | BPF_K, action));
+  };
+  for (const long number : HarmlessCalls()) {
+    if (number == SYS_fcntl || Handlers().contains(number)) continue;
+    decide(number, SECCOMP_RET_ALLOW);
+  }
+  // With these commands of fcntl, the kernel sends signals unseen.
+  filter.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_fcntl, 1, 0));
+  filter.push_back(BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE));
+  filter.push_back(
+      BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, args[1])));
+  for (const int command : {F_SETOWN, F_SETOWN_EX, F_SETLEASE, F_NOTIFY}) {
+    decide(command, SECCOMP_RET_TRACE);
   }
   filter.push_back(BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW));
   return filter;
@@ -68,7 +85,13 @@ std::vector<sock_filter> SeccompFilter() {
 
 Next Handle(World& world, Thread& thread, PendingCall& call) {
   const auto found = Handlers().find(thread.number());
-  if (found == Handlers().end()) thread.Unsupported("a seccomp tracer");
+  if (found == Handlers().end()) {
+    NoteUnmodelled(world, thread,
+                   thread.number() == SYS_fcntl ? "fcntl for SIGIO"
+                                                : CallName(thread.number()));
+    return Next::kResume;
+  }
+  ShowPendingSignals(world, thread);
   return found->second(world, thread, call);
 }
 
@@ -80,6 +103,33 @@ Next Return(Thread& thread, long result) {
 Next Decline(World& world, Thread& thread, const std::string& what, int error) {
   world.channel.Report("declined", thread.machine(), what);
   return Return(thread, -error);
+}
+
+void NoteUnmodelled(World& world, const Thread& thread,
+                    const std::string& what) {
+  if (thread.machine() < kFirstClient && world.unmodelled.insert(what).second) {
+    world.channel.Report("unmodelled", thread.machine(), what);
+  }
+}
+
+void NotePoll(World& world, const Thread& thread, const PendingCall& call) {
+  world.processes.MachineOf(thread).polls += !call.attempted;
+}
+
+void NoteWork(World& world, const Thread& thread) {
+  world.processes.MachineOf(thread).polls = 0;
+}
+
+Nanos Deadline(World& world, Thread& thread, PendingCall& call,
+               uint64_t address, std::optional<ClockKind> clock) {
+  if (!call.deadline && address == 0) call.deadline = kNever;
+  if (!call.deadline) {
+    const Nanos time = ToNanos(thread.Read<timespec>(address));
+    call.deadline = clock ? world.clock.TimeOf(thread.machine(), *clock, time)
+                          : world.clock.now() + time;
+    call.follows_real_clock = clock == ClockKind::kReal;
+  }
+  return *call.deadline;
 }
 
 Next BlockUntil(Thread& thread, Nanos deadline) {
@@ -110,12 +160,34 @@ bool IsInterrupted(Thread& thread, std::optional<uint64_t> mask) {
   const uint64_t pending = PendingSignals(thread);
   if (pending == 0) return false;
   const std::string status = StatusOf(thread);
-  const uint64_t harmless =
-      Bit(SIGCHLD) | Bit(SIGURG) | Bit(SIGWINCH) | Bit(SIGCONT);
+  const uint64_t harmless = SignalBit(SIGCHLD) | SignalBit(SIGURG) |
+                            SignalBit(SIGWINCH) | SignalBit(SIGCONT);
   const uint64_t ignored =
       SignalSet(status, "SigIgn") | (harmless & ~SignalSet(status, "SigCgt"));
   return (pending & ~ignored & ~mask.value_or(SignalSet(status, "SigBlk"))) !=
          0;
+}
+
+Next Interrupt(Thread& thread, bool restarts) {
+  if (!restarts) return Return(thread, -EINTR);
+  // The kernel restarts only a call that it has entered.
+  thread.Execute(SYS_getpid, {});
+  thread.registers().rax = -kRestartError;
+  thread.StoreRegisters();
+  return Next::kResume;
+}
+
+Nanos RealTime(World& world, const Thread& thread) {
+  return world.clock.Read(thread.machine(), ClockKind::kReal);
+}
+
+bool IsValid(timespec time) {
+  return time.tv_sec >= 0 && static_cast<Nanos>(time.tv_nsec) < kSecond;
+}
+
+Nanos ToNanos(timeval time) {
+  return ToNanos(timespec{time.tv_sec, 0}) +
+         std::clamp<int64_t>(time.tv_usec, 0, kSecondsMax) * kMicrosecond;
 }
 
 Nanos ToNanos(timespec time) {
@@ -128,22 +200,36 @@ timespec ToTimespec(Nanos time) {
           static_cast<long>(time % kSecond)};
 }
 
-Next AwaitFile(World& world, Thread& thread, PendingCall& call, const Fd& file,
-               int16_t events) {
+std::optional<Next> AwaitFile(World& world, Thread& thread, PendingCall& call,
+                              const Fd& file, int16_t events, int error) {
   if (!call.deadline) {
-    if ((fcntl(file.get(), F_GETFL) & O_NONBLOCK) != 0) return Next::kResume;
+    if ((MessageFlags(thread) & MSG_DONTWAIT) != 0 ||
+        (fcntl(file.get(), F_GETFL) & O_NONBLOCK) != 0) {
+      return std::nullopt;
+    }
     AddPolled(call, Fd(fcntl(file.get(), F_DUPFD_CLOEXEC, 0)), events);
     timeval limit{};
     socklen_t size = sizeof limit;
     getsockopt(file.get(), SOL_SOCKET,
                events == POLLIN ? SO_RCVTIMEO : SO_SNDTIMEO, &limit, &size);
-    const Nanos timeout = ToNanos({limit.tv_sec, limit.tv_usec * 1000});
+    const Nanos timeout = ToNanos(limit);
     call.deadline = timeout == 0 ? kNever : world.clock.now() + timeout;
   }
-  // With a pending signal, the kernel interrupts the call by itself.
-  if (AnyReady(call) || IsInterrupted(thread)) return Next::kResume;
-  if (world.clock.now() >= *call.deadline) return Return(thread, -EAGAIN);
+  if (AnyReady(call)) return std::nullopt;
+  if (IsInterrupted(thread)) return Interrupt(thread, call.deadline == kNever);
+  if (world.clock.now() >= *call.deadline) return Return(thread, -error);
   return BlockUntil(thread, *call.deadline);
+}
+
+std::pair<ino_t, std::string> CreateDoorbell(World& world, Thread& thread,
+                                             int flags) {
+  const uint64_t type = SOCK_DGRAM | (flags & (O_NONBLOCK | O_CLOEXEC));
+  const long fd = thread.Execute(SYS_socket, {AF_UNIX, type});
+  if (fd < 0) return {};
+  const Fd file = thread.Borrow(static_cast<int>(fd));
+  const std::string name = "doorbell" + std::to_string(++world.doorbells);
+  BindToName(file, name);
+  return {SocketInode(file), name};
 }
 
 }  // namespace harness::supervisor

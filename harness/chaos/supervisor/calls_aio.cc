@@ -93,7 +93,7 @@ long WriteForAio(World& world, const Thread& thread, const iocb& block,
   for (const auto& [address, size] : AioBuffers(thread, block)) {
     bytes += thread.ReadBytes(address, std::min(size, kAioBufferBytesMax));
   }
-  struct stat info {};
+  struct stat info{};
   const bool on_disk = IsRegularOnDisk(world, file, info);
   long size = std::ssize(bytes);
   if (on_disk) size = AdmitWrite(world, thread.machine(), info, size);
@@ -105,7 +105,7 @@ long WriteForAio(World& world, const Thread& thread, const iocb& block,
   size = pwrite(file.get(), bytes.data(), size, begin);
   if (size < 0) return -errno;
   if (!on_disk) return size;
-  world.disk.NoteWrite(thread.machine(), info, world.clock.now())
+  world.disk.NoteWrite(thread.machine(), info, RealTime(world, thread))
       .NoteWrite({begin, begin + size});
   if ((flags & O_DSYNC) != 0 ||
       (block.aio_rw_flags & (RWF_DSYNC | RWF_SYNC)) != 0) {
@@ -120,7 +120,7 @@ int StartAio(World& world, const Thread& thread, uint64_t address,
              AioRequest& request) {
   const auto block = thread.Read<iocb>(address);
   const Fd file = thread.Borrow(static_cast<int>(block.aio_fildes));
-  struct stat info {};
+  struct stat info{};
   if (fstat(file.get(), &info) != 0) return -EBADF;
   if ((block.aio_flags & IOCB_FLAG_RESFD) != 0) {
     request.notified = thread.Borrow(static_cast<int>(block.aio_resfd));

@@ -48,7 +48,7 @@ Next AwaitFlush(World& world, Thread& thread, PendingCall& call) {
 Next SyncFile(World& world, Thread& thread, PendingCall& call) {
   if (call.flush) return AwaitFlush(world, thread, call);
   const Fd file = thread.Borrow(thread.Int(0));
-  struct stat info {};
+  struct stat info{};
   if (fstat(file.get(), &info) != 0) return Next::kResume;
   if (!world.disk.Holds(info.st_dev)) {
     const bool is_the_host_s = S_ISREG(info.st_mode) || S_ISDIR(info.st_mode);
@@ -114,13 +114,13 @@ Next CopyToFile(World& world, Thread& thread, PendingCall& call) {
   if (call.flush) return AwaitFlush(world, thread, call);
   const bool is_sendfile = thread.number() == SYS_sendfile;
   const Fd target = thread.Borrow(thread.Int(is_sendfile ? 0 : 2));
-  struct stat info {};
+  struct stat info{};
   if (!IsRegularOnDisk(world, target, info)) return Next::kResume;
   if (thread.number() == SYS_splice &&
       (thread.Int(5) & SPLICE_F_NONBLOCK) == 0) {
-    const Next next =
+    const auto next =
         AwaitFile(world, thread, call, thread.Borrow(thread.Int(0)), POLLIN);
-    if (next == Next::kBlock || thread.number() < 0) return next;
+    if (next) return *next;
   }
   return WriteToDisk(world, thread, call, target);
 }
@@ -132,7 +132,7 @@ int WriteFlags(const Thread& thread) {
 
 // Returns the offset after the `size` bytes that the call has written.
 off_t EndOfWrite(const Thread& thread, const Fd& file, long size) {
-  struct stat info {};
+  struct stat info{};
   fstat(file.get(), &info);
   if ((fcntl(file.get(), F_GETFL) & O_APPEND) != 0 ||
       (WriteFlags(thread) & RWF_APPEND) != 0) {
@@ -157,7 +157,7 @@ Next Allocate(World& world, Thread& thread, PendingCall& /*call*/) {
   const int mode = thread.Int(1) & ~FALLOC_FL_KEEP_SIZE;
   const auto begin = static_cast<off_t>(thread.Argument(2));
   const auto size = static_cast<off_t>(thread.Argument(3));
-  struct stat info {};
+  struct stat info{};
   if (!IsRegularOnDisk(world, file, info) || !IsOpenForWriting(file) ||
       begin < 0 || size <= 0 || size >= kEndOfFile - begin) {
     return Next::kResume;
@@ -168,7 +168,7 @@ Next Allocate(World& world, Thread& thread, PendingCall& /*call*/) {
     if (result < 0) return Return(thread, result);
   }
   DurableData& data =
-      world.disk.NoteWrite(thread.machine(), info, world.clock.now());
+      world.disk.NoteWrite(thread.machine(), info, RealTime(world, thread));
   if (mode != 0) data.NoteWrite({begin, begin + size});
   if (!allocates) return Next::kResume;
   const bool grows = mode == thread.Int(1) && begin + size > info.st_size;
@@ -243,10 +243,11 @@ bool IsRegularOnDisk(World& world, const Fd& file, struct stat& info) {
 Next WriteToDisk(World& world, Thread& thread, PendingCall& call,
                  const Fd& file) {
   if (call.flush) return AwaitFlush(world, thread, call);
-  struct stat info {};
+  struct stat info{};
   if (!IsRegularOnDisk(world, file, info) || !IsOpenForWriting(file)) {
     return Next::kResume;
   }
+  NoteWork(world, thread);
   const bool can_be_short =
       thread.number() == SYS_write || thread.number() == SYS_pwrite64;
   const long asked =
@@ -254,7 +255,7 @@ Next WriteToDisk(World& world, Thread& thread, PendingCall& call,
   const long admitted = AdmitWrite(world, thread.machine(), info, asked);
   if (admitted < 0) return Return(thread, admitted);
   DurableData& data =
-      world.disk.NoteWrite(thread.machine(), info, world.clock.now());
+      world.disk.NoteWrite(thread.machine(), info, RealTime(world, thread));
   // O_SYNC includes the bit of O_DSYNC.
   const bool flushes = (fcntl(file.get(), F_GETFL) & O_DSYNC) != 0 ||
                        (WriteFlags(thread) & (RWF_DSYNC | RWF_SYNC)) != 0;

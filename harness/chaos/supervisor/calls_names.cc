@@ -34,7 +34,7 @@ Fd LookUpAs(const Thread& thread, const std::string& path) {
 
 std::optional<struct stat> StatusIn(const Fd& directory,
                                     const std::string& name) {
-  struct stat info {};
+  struct stat info{};
   if (fstatat(directory.get(), name.c_str(), &info, AT_SYMLINK_NOFOLLOW) != 0) {
     return std::nullopt;
   }
@@ -72,7 +72,7 @@ long ExecuteOnNames(World& world, Thread& thread,
   for (size_t i = 0; i < changes.size(); ++i) {
     changes[i].after = StatusIn(directories[i], changes[i].name);
   }
-  world.disk.NoteNames(thread.machine(), changes, world.clock.now());
+  world.disk.NoteNames(thread.machine(), changes, RealTime(world, thread));
   return result;
 }
 
@@ -96,9 +96,9 @@ int OpenFlags(const Thread& thread) {
 }
 
 void NoteTruncated(World& world, const Thread& thread, const Fd& file) {
-  struct stat info {};
+  struct stat info{};
   if (!IsRegularOnDisk(world, file, info)) return;
-  world.disk.NoteWrite(thread.machine(), info, world.clock.now())
+  world.disk.NoteWrite(thread.machine(), info, RealTime(world, thread))
       .NoteTruncation(info.st_size);
 }
 
@@ -113,7 +113,7 @@ Next OpenFile(World& world, Thread& thread, PendingCall& /*call*/) {
                           : thread.Execute();
   if (result < 0) return Next::kResume;
   const Fd file = thread.Borrow(static_cast<int>(result));
-  struct stat info {};
+  struct stat info{};
   if ((flags & O_ACCMODE) != 0 && IsRegularOnDisk(world, file, info)) {
     world.disk.NoteOpenForWriting(thread.machine(), file);
   }

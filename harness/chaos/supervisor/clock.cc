@@ -8,27 +8,39 @@
 
 #include <array>
 #include <cstring>
+#include <utility>
 
 #include "harness/chaos/supervisor/tracee.h"
 #include "harness/chaos/supervisor/wire.h"
 
 // Replacements for the vDSO's functions. They run one page above Clock::Shared.
+// Label 1 takes the position of an offset in %r8, and returns seconds and
+// nanoseconds. A reading takes 20 ns, and after 2^22 of them without a stop
+// ever longer, to end busy waits. The masks are those of KindOfClock; the
+// supervisor handles any other clock.
 asm(R"(.pushsection .rodata
 .globl clock_code, clock_code_gettime, clock_code_gettimeofday
 .globl clock_code_time, clock_code_enosys, clock_code_end
 clock_code:
 1: leaq clock_code-4096(%rip), %rcx
-   addq $20, 8(%rcx); movq 8(%rcx), %rax; addq %rax, (%rcx); movq (%rcx), %rax
+   incq 8(%rcx); movq 8(%rcx), %rax; subq $0x400000, %rax; jae 4f
+   xorl %eax, %eax
+4: shrq $8, %rax; addq $20, %rax; addq %rax, (%rcx)
+   movq (%rcx), %rax; addq (%rcx,%r8), %rax
    xorl %edx, %edx; movl $1000000000, %ecx; divq %rcx; ret
 clock_code_gettime:
-   call 1b; movq %rax, (%rsi); movq %rdx, 8(%rsi); xorl %eax, %eax; ret
+   cmpl $11, %edi; ja 5f
+   movl $16, %r8d; movl $0x921, %eax; btl %edi, %eax; jc 6f
+   movl $24, %r8d; movl $0x2d2, %eax; btl %edi, %eax; jc 6f
+5: movl $228, %eax; syscall; ret
+6: call 1b; movq %rax, (%rsi); movq %rdx, 8(%rsi); xorl %eax, %eax; ret
 clock_code_gettimeofday:
    testq %rdi, %rdi; jz 2f
-   call 1b; movq %rax, (%rdi); movl %edx, %eax
+   movl $16, %r8d; call 1b; movq %rax, (%rdi); movl %edx, %eax
    xorl %edx, %edx; movl $1000, %ecx; divl %ecx; movq %rax, 8(%rdi)
 2: xorl %eax, %eax; ret
 clock_code_time:
-   call 1b; testq %rdi, %rdi; jz 3f; movq %rax, (%rdi)
+   movl $16, %r8d; call 1b; testq %rdi, %rdi; jz 3f; movq %rax, (%rdi)
 3: ret
 clock_code_enosys:
    movq $-38, %rax; ret
@@ -42,6 +54,7 @@ namespace harness::supervisor {
 namespace {
 
 constexpr std::array<char, 12> kFile = {"/proc/clock"};
+constexpr Nanos kHour = 3600 * kSecond;
 constexpr uint64_t kPage = 4096;
 // Between the libraries and the stack: a 32-bit jump from the vDSO reaches it.
 constexpr uint64_t kAddress = 0x7ffff8000000;
@@ -61,7 +74,17 @@ void Redirect(Tracee& tracee, uint64_t vdso, const char* name,
 
 }  // namespace
 
-Clock::Clock() {
+ClockKind KindOfClock(clockid_t id) {
+  if (id < 0 || id == CLOCK_PROCESS_CPUTIME_ID ||
+      id == CLOCK_THREAD_CPUTIME_ID) {
+    return ClockKind::kCpu;
+  }
+  if (id > CLOCK_TAI) return ClockKind::kInvalid;
+  if ((0x921 >> id & 1) != 0) return ClockKind::kReal;
+  return (0x2d2 >> id & 1) != 0 ? ClockKind::kMonotonic : ClockKind::kInvalid;
+}
+
+Clock::Clock(uint64_t seed) : seed_(seed) {
   const Fd file(open(kFile.data(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   if (pwrite(file.get(), clock_code, clock_code_end - clock_code, kPage) < 0) {
     Forbid("cannot create the virtual clock");
@@ -69,6 +92,35 @@ Clock::Clock() {
   shared_ = static_cast<Shared*>(
       mmap(nullptr, kPage, PROT_READ | PROT_WRITE, MAP_SHARED, file.get(), 0));
   AdvanceTo(kEpoch);
+}
+
+// At first, a machine has been up for between an hour and 100 days.
+Clock::Offsets& Clock::OffsetsOf(int machine) {
+  const auto [found, is_new] = offsets_.try_emplace(PlaceOf(machine));
+  if (is_new) {
+    Random random{seed_, kBoot, PlaceOf(machine)};
+    found->second.monotonic = kHour + random.Below(2400 * kHour) - kEpoch;
+  }
+  return found->second;
+}
+
+Nanos Clock::Read(int machine, ClockKind kind) {
+  const Offsets& offsets = OffsetsOf(machine);
+  return now() + (kind == ClockKind::kReal ? offsets.real : offsets.monotonic);
+}
+
+Nanos Clock::TimeOf(int machine, ClockKind kind, Nanos reading) {
+  return now() + reading - std::min(reading, Read(machine, kind));
+}
+
+void Clock::Reboot(int machine) {
+  Random random{seed_, kBoot, PlaceOf(machine), now()};
+  OffsetsOf(machine).monotonic = kSecond + random.Below(60 * kSecond) - now();
+}
+
+int64_t Clock::SetError(int machine, int64_t error) {
+  return static_cast<int64_t>(error -
+                              std::exchange(OffsetsOf(machine).real, error));
 }
 
 void Clock::Install(Tracee& tracee, uint64_t vdso) {

@@ -5,12 +5,13 @@
 // are nanoseconds since the start, and bytes are hexadecimal.
 //
 //   start MACHINE ENTROPY COUNT WORD...   COUNT arguments, then the environment
-//   kill MACHINE | wipe NODE | sync
-//   lose NODE power|tear|names            the disk's part of a power cut
+//   kill MACHINE | signal NODE NUMBER | wipe NODE | sync
+//   clock NODE ERROR                      how far its real clock is ahead
+//   lose NODE power|tear|names            makes the last kill a power cut
 //   fail NODE write|flush ACTIVE
 //   set NODE PAUSED STALL REPORTS_SYNC
 //   link FROM TO CUT DELAY | reset NODE NODE
-//   dial STREAM PORT | send STREAM BYTES | close STREAM
+//   dial STREAM ADDRESS PORT | send STREAM BYTES | close STREAM
 //   run UNTIL | counts | release
 //
 // Only the last three reply: with lines `TIME KIND ID BYTES`, of which the last
@@ -48,6 +49,8 @@ void Start(World& world, int id, const Words& words) {
   Machine machine;
   machine.folder = FolderOf(id);
   machine.entropy = {world.seed, kEntropy, std::stoull(words.at(2))};
+  if (!world.links.HasPower(id)) world.clock.Reboot(id);
+  world.links.SetPower(id, true);
   world.disk.EvictFailedPages(id);
   world.disk_faults.erase(id);
   const MachineMounts mounts(id);
@@ -84,7 +87,7 @@ void SyncDisk(World& world) {
 }
 
 void ReportCounts(World& world) {
-  const Network::Counts& counts = world.network.counts();
+  const Links::Counts& counts = world.links.counts();
   world.channel.Report("held", counts.held);
   world.channel.Report("delayed", counts.delayed);
   world.channel.Report("reset", counts.reset);
@@ -123,7 +126,12 @@ void Execute(World& world, const Words& words) {
     Start(world, number(1), words);
   } else if (verb == "kill") {
     world.processes.KillMachine(number(1));
+  } else if (verb == "signal") {
+    world.processes.Signal(number(1), number(2));
+  } else if (verb == "clock") {
+    SetClockError(world, number(1), std::stoll(words.at(2)));
   } else if (verb == "lose") {
+    world.network.CutPower(number(1));
     LoseUnsynced(world, number(1), words.at(2));
   } else if (verb == "wipe") {
     world.disk_counts["wipe"] += world.disk.Wipe(number(1));
@@ -136,12 +144,13 @@ void Execute(World& world, const Words& words) {
   } else if (verb == "set") {
     Set(world, number(1), words);
   } else if (verb == "link") {
-    world.network.SetLink(number(1), number(2),
-                          {number(3) != 0, std::stoull(words.at(4))});
+    world.links.Set(number(1), number(2),
+                    {number(3) != 0, std::stoull(words.at(4))});
   } else if (verb == "reset") {
     world.network.Reset(number(1), number(2));
   } else if (verb == "dial") {
-    world.network.Dial(number(1), number(2));
+    world.network.Dial(
+        number(1), {static_cast<uint32_t>(std::stoul(words.at(2))), number(3)});
   } else if (verb == "send") {
     world.network.Send(number(1), FromHex(words.at(2)));
   } else if (verb == "close") {

@@ -1,14 +1,18 @@
 #include "harness/chaos/supervisor/network.h"
 
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <poll.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 
 #include <algorithm>
 #include <cerrno>
-#include <cstdlib>
+#include <utility>
 #include <vector>
 
+#include "harness/chaos/supervisor/local_socket.h"
 #include "harness/chaos/supervisor/wire.h"
 
 namespace harness::supervisor {
@@ -17,244 +21,283 @@ namespace {
 // A sender blocks while this many of its bytes are in flight.
 constexpr size_t kWindowBytes = 1 << 20;
 constexpr Nanos kRetryDelay = 2 * kMillisecond;
-constexpr int kFirstConnectPort = 32768;
-constexpr int kFirstBindPort = 61000;
+// When Linux gives up by default: tcp_syn_retries and tcp_retries2.
+constexpr Nanos kConnectTimeout = 127 * kSecond;
+constexpr Nanos kSendTimeout = 925 * kSecond;
 constexpr const char* kRelay = "relay";
+std::array<char, 1 << 16> segment_buffer;
 
-// Calls bind or connect with an abstract address. A listener's name is its
-// port, and that of our end of an accepted connection is "#" and the stream.
-int WithName(int (*call)(int, const sockaddr*, socklen_t), const Fd& file,
-             const std::string& name) {
-  sockaddr_un address{AF_UNIX, {}};
-  name.copy(address.sun_path + 1, name.size());
-  return call(file.get(), reinterpret_cast<sockaddr*>(&address),
-              sizeof address.sun_family + 1 + name.size());
+// Returns 0 if the socket has none.
+Nanos UserTimeout(const Socket* socket) {
+  return socket ? socket->Option(IPPROTO_TCP, TCP_USER_TIMEOUT) * kMillisecond
+                : 0;
 }
 
-Fd NewSocket() {
-  Fd file(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-  if (!file.valid()) Forbid("cannot create a socket; raise ulimit -Hn");
-  return file;
-}
-
-int PortOfStream(int id) {
-  return kFirstConnectPort +
-         (2 * std::abs(id) + (id < 0)) % (kFirstBindPort - kFirstConnectPort);
+// SO_LINGER is on, with a time of 0.
+bool ResetsOnClose(const Socket& socket) {
+  const auto found = socket.options.find({SOL_SOCKET, SO_LINGER});
+  return found != socket.options.end() && found->second == 1;
 }
 
 }  // namespace
 
-Network::Network(uint64_t seed, const Clock& clock, Channel& channel)
-    : seed_(seed),
-      clock_(clock),
+Network::Network(const Clock& clock, Channel& channel, Links& links,
+                 Sockets& sockets)
+    : clock_(clock),
       channel_(channel),
+      links_(links),
+      sockets_(sockets),
       poller_(epoll_create1(EPOLL_CLOEXEC)),
-      relay_(NewSocket()) {
-  WithName(bind, relay_, kRelay);
+      relay_(NewLocalSocket(SOCK_STREAM)) {
+  BindToName(relay_, kRelay);
   listen(relay_.get(), 1);
 }
 
-Network::Socket* Network::FindSocket(ino_t inode) {
-  const auto found = sockets_.find(inode);
-  return found == sockets_.end() ? nullptr : &found->second;
-}
-
-int Network::Bind(int machine, const Fd& file, Socket& socket, int port) {
-  if (port == 0) port = kFirstBindPort + last_port_++ % 4096;
-  if (WithName(bind, file, std::to_string(port)) != 0) return -errno;
-  socket.port = port;
-  listeners_[port] = {machine, true};
-  return 0;
-}
-
-int Network::Connect(int machine, const Fd& file, Socket& socket, int port) {
-  if (socket.peer_port != 0) return -EISCONN;
+int Network::Connect(Socket& socket, const Fd& file, Endpoint target) {
+  const auto to = sockets_.Route(socket.machine, SOCK_STREAM, target);
+  if (!to) return -ENETUNREACH;
+  socket.local.address = socket.SourceFor(target.address);
+  if (socket.local.port == 0) socket.local.port = sockets_.NextPort();
+  socket.state = Socket::kConnecting;
   const int id = ++last_stream_;
-  if (!Open(id, machine, port)) return -ECONNREFUSED;
-  socket = {PortOfStream(id), port, id};
-  WithName(connect, file, kRelay);
-  Watch(id, 0,
-        Fd(accept4(relay_.get(), nullptr, nullptr,
-                   SOCK_CLOEXEC | SOCK_NONBLOCK)));
+  Open(id, &socket, socket.local, *to, target);
+  ConnectToName(file, kRelay);
+  streams_[id][0].file =
+      Fd(accept4(relay_.get(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK));
+  Watch(id, 0, EPOLL_CTL_ADD, 0);
+  // Filler keeps the socket from being writable. The handshake removes it.
+  for (pollfd room{file.get(), POLLOUT, 0}; poll(&room, 1, 0) > 0;) {
+    if (send(file.get(), segment_buffer.data(), segment_buffer.size(),
+             MSG_DONTWAIT) < 0) {
+      break;
+    }
+  }
   return 0;
 }
 
-Network::Socket& Network::Accepted(const Fd& file, ino_t inode,
-                                   const Socket& listener) {
+Socket& Network::Accepted(const Fd& file) {
   sockaddr_un peer{};
   socklen_t size = sizeof peer;
   getpeername(file.get(), reinterpret_cast<sockaddr*>(&peer), &size);
-  const int id = std::stoi(peer.sun_path + 2);
-  return sockets_[inode] = {listener.port, PortOfStream(id), id};
+  Socket& socket = *backlog_.at(peer.sun_path + 1);
+  backlog_.erase(socket.name);
+  sockets_.Attach(SocketInode(file), socket);
+  return socket;
 }
 
-bool Network::TakeReset(Socket& socket) const {
-  return reset_.contains(socket.stream) && std::exchange(socket.stream, 0) != 0;
-}
-
-void Network::Dial(int id, int port) {
-  if (!Open(id, kDriver, port)) channel_.Interrupt("refused", id);
+void Network::Dial(int id, Endpoint target) {
+  const auto to = sockets_.Route(kDriver, SOCK_STREAM, target);
+  if (!to || *to == kDriver || !links_.HasPower(*to)) {
+    channel_.Interrupt("refused", id);
+    return;
+  }
+  Open(id, nullptr, {Socket().SourceFor(target.address), sockets_.NextPort()},
+       *to, target);
 }
 
 void Network::Send(int id, std::string bytes) {
-  if (streams_.contains(id)) Transmit(id, 0, Segment::kData, std::move(bytes));
+  if (streams_.contains(id) && !streams_[id][0].gone) {
+    Transmit(id, 0, Segment::kData, std::move(bytes));
+  }
 }
 
 void Network::Close(int id) {
-  if (streams_.contains(id)) Transmit(id, 0, Segment::kReset);
+  if (!streams_.contains(id) || streams_[id][0].gone) return;
+  Transmit(id, 0, Segment::kFinish);
+  Release(id, 0);
 }
 
 void Network::Reset(int one, int other) {
-  for (const auto& [id, stream] : streams_) {
-    if (std::minmax(stream.ends[0].machine, stream.ends[1].machine) ==
-        std::minmax(one, other)) {
-      ++counts_.reset;
-      reset_.insert(id);
-      busy_.insert(id);
+  for (const auto& [id, ends] : streams_) {
+    if (ends[1].socket != nullptr &&
+        std::minmax(ends[0].machine, ends[1].machine) ==
+            std::minmax(one, other)) {
+      ++links_.counts().reset;
+      Abandon(id, 0, ECONNRESET);
+      Abandon(id, 1, ECONNRESET);
     }
   }
 }
 
-void Network::CloseListeners(int machine) {
-  for (auto& [port, listener] : listeners_) {
-    if (listener.machine == machine) listener.open = false;
+void Network::CutPower(int machine) {
+  links_.SetPower(machine, false);
+  for (const auto& [id, ends] : streams_) {
+    for (const int side : {0, 1}) {
+      if (ends[side].machine != machine) continue;
+      // A connection that is not accepted yet waits for the power.
+      if (ends[side].socket != nullptr) Abandon(id, side, 0);
+      if (id < 0) Abandon(id, 0, 0);
+    }
   }
 }
 
-// Across a cut, nobody learns that a port is closed.
-bool Network::Open(int id, int machine, int port) {
-  const auto found = listeners_.find(port);
-  if (found == listeners_.end()) return false;
-  const auto [owner, open] = found->second;
-  if (!open && !links_[{machine, owner}].cut) return false;
-  Stream& stream = streams_[id];
-  stream.port = port;
-  stream.ends[0].machine = machine;
-  stream.ends[1].machine = owner;
+void Network::Open(int id, Socket* socket, Endpoint source, int to,
+                   Endpoint target) {
+  Stream& ends = streams_[id];
+  ends[0].machine = socket ? socket->machine : kDriver;
+  ends[0].socket = socket;
+  ends[0].address = source;
+  ends[1].machine = to;
+  ends[1].address = target;
   Transmit(id, 0, Segment::kOpen);
-  return true;
 }
 
-void Network::Watch(int id, int side, Fd file) {
-  epoll_event event{EPOLLIN, {.fd = 2 * id + side}};
-  if (epoll_ctl(poller_.get(), EPOLL_CTL_ADD, file.get(), &event) != 0) {
+// A closed socket is reported whatever the `events`.
+void Network::Watch(int id, int side, int operation, uint32_t events) {
+  epoll_event event{events, {.fd = 2 * id + side}};
+  if (epoll_ctl(poller_.get(), operation, streams_[id][side].file.get(),
+                &event) != 0) {
     Forbid("cannot watch a socket; raise ulimit -Hn");
   }
-  streams_[id].ends[side].file = std::move(file);
 }
 
 void Network::Transmit(int id, int from, Segment::Kind kind,
                        std::string bytes) {
-  static constexpr std::array kNames = {"open", "data", "finish", "reset"};
-  const int sender = streams_[id].ends[from].machine;
-  End& receiver = streams_[id].ends[1 - from];
-  channel_.Record(std::string(kNames[kind]) + ":" + std::to_string(sender) +
-                      ">" + std::to_string(receiver.machine),
+  static constexpr std::array kNames = {"open", "accept", "data", "finish",
+                                        "reset"};
+  End& sender = streams_[id][from];
+  End& receiver = streams_[id][1 - from];
+  if (!receiver.incoming.empty() &&
+      receiver.incoming.back().kind == Segment::kReset) {
+    return;
+  }
+  channel_.Record(std::string(kNames[kind]) + ":" +
+                      std::to_string(sender.machine) + ">" +
+                      std::to_string(receiver.machine),
                   id, bytes);
-  const auto place = [](int machine) -> uint64_t {
-    return machine < kFirstClient ? machine : kDriver;
-  };
-  Random random{seed_, kLatency, place(sender), place(receiver.machine),
-                clock_.now() / (4 * kMillisecond)};
-  const Nanos bound = random.Below(16) == 0 ? 20 * kMillisecond : kMillisecond;
-  const Link link = links_[{sender, receiver.machine}];
-  counts_.held += link.cut;
-  counts_.delayed += link.delay != 0;
-  const Nanos latency = 100 * kMicrosecond + random.Below(bound) + link.delay;
+  sender.sent_finish |= kind == Segment::kFinish;
   receiver.incoming_bytes += bytes.size();
-  receiver.incoming.push_back({kind, clock_.now() + latency, std::move(bytes)});
+  receiver.incoming.push_back({kind, clock_.now(),
+                               links_.Arrival(sender.machine, receiver.machine),
+                               std::move(bytes)});
   busy_.insert(id);
 }
 
-void Network::Collect(std::set<int>& affected) {
+void Network::Collect() {
   std::vector<epoll_event> events(2 * streams_.size() + 1);
   const int count = epoll_wait(poller_.get(), events.data(),
                                static_cast<int>(events.size()), 0);
   // A dying process closes its sockets in any order.
-  std::set<int> readable;
+  std::map<int, bool> closed;
   for (int i = 0; i < count; ++i) {
     const int key = events[i].data.fd;  // A packed field has no reference.
-    readable.insert(key);
+    closed[key] = (events[i].events & EPOLLHUP) != 0;
   }
-  for (const int key : readable) {
-    const int id = key >> 1;
-    const int side = key & 1;
-    const End& end = streams_[id].ends[side];
-    while (streams_[id].ends[1 - side].incoming_bytes < kWindowBytes) {
-      static std::array<char, 1 << 16> buffer;
-      const ssize_t size = read(end.file.get(), buffer.data(), buffer.size());
-      if (size < 0 && errno == EAGAIN) break;
-      if (size <= 0) {
-        epoll_ctl(poller_.get(), EPOLL_CTL_DEL, end.file.get(), nullptr);
-        Transmit(id, side, Segment::kFinish);
-        break;
-      }
-      Transmit(id, side, Segment::kData, std::string(buffer.data(), size));
-      affected.insert(end.machine);  // Its socket has room again.
+  for (const auto& [key, is_closed] : closed) {
+    CollectFrom(key >> 1, key & 1, is_closed);
+  }
+}
+
+void Network::CollectFrom(int id, int side, bool closed) {
+  const End& end = streams_[id][side];
+  if (end.socket->state == Socket::kConnecting) {
+    Abandon(id, side, ECONNRESET);
+    return;
+  }
+  while (streams_[id][1 - side].incoming_bytes < kWindowBytes) {
+    const ssize_t size =
+        read(end.file.get(), segment_buffer.data(), segment_buffer.size());
+    if (size < 0 && errno == EAGAIN) return;
+    affected_.insert(end.machine);  // Its socket has room again.
+    if (size > 0) {
+      Transmit(id, side, Segment::kData, {segment_buffer.data(), size_t(size)});
+      continue;
     }
+    // The read fails if the program has closed its socket with unread data.
+    if (size < 0 || (closed && ResetsOnClose(*end.socket))) {
+      Transmit(id, side, Segment::kReset);
+    } else if (!end.sent_finish) {
+      Transmit(id, side, Segment::kFinish);
+    }
+    closed ? Release(id, side) : Watch(id, side, EPOLL_CTL_MOD, 0);
+    return;
   }
 }
 
 Nanos Network::Advance(std::set<int>& affected) {
-  Collect(affected);
-  for (const int id : std::set(busy_)) {
-    if (reset_.contains(id)) {
-      for (const End& end : streams_[id].ends) affected.insert(end.machine);
-      Remove(id);
+  Collect();
+  if (next_probe_ <= clock_.now()) {
+    next_probe_ = kNever;
+    for (const auto& [id, ends] : streams_) {
+      next_probe_ = std::min(next_probe_, KeepAlive(id, 0));
+      next_probe_ = std::min(next_probe_, KeepAlive(id, 1));
     }
-    DeliverDue(id, 0, affected);
-    DeliverDue(id, 1, affected);
   }
   Nanos next = kNever;
-  std::erase_if(busy_, [&](int id) {
-    const std::array<End, 2>& ends = streams_[id].ends;
-    for (const int side : {0, 1}) {
-      const End& end = ends[side];
-      if (!end.incoming.empty() &&
-          !links_[{ends[1 - side].machine, end.machine}].cut) {
-        next = std::min(next, end.incoming.front().due);
-      }
-    }
-    return ends[0].incoming.empty() && ends[1].incoming.empty();
-  });
-  return next;
+  for (const int id : std::set(busy_)) {
+    DeliverDue(id, 0);
+    next = std::min(next, DeliverDue(id, 1));
+    next = std::min(next, DeliverDue(id, 0));  // End 1 may have answered.
+    const Stream& ends = streams_[id];
+    const bool idle = ends[0].incoming.empty() && ends[1].incoming.empty();
+    const bool over =
+        ends[0].gone && (ends[1].gone || (idle && ends[1].socket == nullptr));
+    if (idle || over) busy_.erase(id);
+    if (over) streams_.erase(id);
+  }
+  affected.merge(std::exchange(affected_, {}));
+  return std::min(next, next_probe_);
 }
 
-void Network::DeliverDue(int id, int side, std::set<int>& affected) {
-  while (streams_.contains(id)) {
-    End& end = streams_[id].ends[side];
-    const int sender = streams_[id].ends[1 - side].machine;
-    if (end.incoming.empty() || end.incoming.front().due > clock_.now() ||
-        links_[{sender, end.machine}].cut) {
-      return;
+// Returns when something can happen next to the segments for this end.
+Nanos Network::DeliverDue(int id, int side) {
+  End& end = streams_[id][side];
+  End& sender = streams_[id][1 - side];
+  while (!end.incoming.empty()) {
+    Segment& first = end.incoming.front();
+    if (!links_.IsOpen(sender.machine, end.machine)) {
+      Nanos limit = UserTimeout(sender.socket);
+      if (limit == 0) {
+        limit = first.kind == Segment::kOpen ? kConnectTimeout : kSendTimeout;
+      }
+      if (clock_.now() < first.sent + limit) return first.sent + limit;
+      Abandon(id, 1 - side, ETIMEDOUT);
+      break;
     }
-    Segment segment = std::move(end.incoming.front());
+    if (clock_.now() < first.due) return first.due;
+    Segment segment = std::move(first);
     end.incoming.pop_front();
     end.incoming_bytes -= segment.bytes.size();
-    affected.insert({sender, end.machine});
+    for (End* const one : {&end, &sender}) {
+      one->heard_at = clock_.now();
+      one->probes = 0;
+      affected_.insert(one->machine);
+    }
     Deliver(id, side, std::move(segment));
   }
+  return kNever;
 }
 
 void Network::Deliver(int id, int side, Segment segment) {
-  End& end = streams_[id].ends[side];
-  if (segment.kind == Segment::kOpen) {
-    Accept(id, std::move(segment));
-  } else if (segment.kind != Segment::kData) {
-    end.finished = true;
-    shutdown(end.file.get(), SHUT_WR);
-    if (segment.kind == Segment::kReset || end.machine == kDriver ||
-        streams_[id].ends[1 - side].finished) {
-      Remove(id);
+  End& end = streams_[id][side];
+  if (segment.kind == Segment::kReset) {
+    Abandon(id, side, ECONNRESET);
+  } else if (end.gone) {
+    if (segment.kind != Segment::kFinish || !end.sent_finish) {
+      Transmit(id, side, Segment::kReset);
     }
+  } else if (segment.kind == Segment::kOpen) {
+    Accept(id, std::move(segment));
+  } else if (segment.kind == Segment::kAccept) {
+    while (read(end.file.get(), segment_buffer.data(), segment_buffer.size()) >
+           0) {
+    }
+    Watch(id, side, EPOLL_CTL_MOD, EPOLLIN);
+    end.socket->state = Socket::kConnected;
+    end.socket->peer = streams_[id][1].address;
+    next_probe_ = std::min(next_probe_, KeepAlive(id, side));
+  } else if (segment.kind == Segment::kFinish && end.machine == kDriver) {
+    channel_.Interrupt("closed", id);
+    Close(id);
+  } else if (segment.kind == Segment::kFinish) {
+    end.received_finish = true;
+    shutdown(end.file.get(), SHUT_WR);
   } else if (end.machine == kDriver) {
     channel_.Interrupt("received", id, segment.bytes);
   } else {
     const ssize_t size = send(end.file.get(), segment.bytes.data(),
                               segment.bytes.size(), MSG_NOSIGNAL);
-    if (size < 0 && errno != EAGAIN) {
-      Transmit(id, side, Segment::kReset);
-    } else if (size < std::ssize(segment.bytes)) {
+    if (size < 0 ? errno == EAGAIN : size < std::ssize(segment.bytes)) {
       segment.bytes.erase(0, std::max<ssize_t>(size, 0));
       Retry(end, std::move(segment));
     }
@@ -262,34 +305,110 @@ void Network::Deliver(int id, int side, Segment segment) {
 }
 
 void Network::Accept(int id, Segment segment) {
-  Stream& stream = streams_[id];
-  Fd file = NewSocket();
-  WithName(bind, file, "#" + std::to_string(id));
-  if (WithName(connect, file, std::to_string(stream.port)) == 0) {
-    Watch(id, 1, std::move(file));
-  } else if (errno == EAGAIN) {  // The listener's backlog is full.
-    Retry(stream.ends[1], std::move(segment));
+  auto& [client, server] = streams_[id];
+  const Socket* const listener = sockets_.Receiver(
+      server.machine, SOCK_STREAM, client.address, server.address);
+  Fd file = NewLocalSocket(SOCK_STREAM);
+  const std::string name = "stream" + std::to_string(id);
+  BindToName(file, name);
+  const int result =
+      listener ? ConnectToName(file, listener->name) : -ECONNREFUSED;
+  if (result == -EAGAIN) {  // The listener's backlog is full.
+    Retry(server, std::move(segment));
+  } else if (result != 0) {
+    Transmit(id, 1, Segment::kReset);
+    Release(id, 1);
   } else {
-    if (stream.ends[0].machine == kDriver) channel_.Interrupt("refused", id);
-    reset_.insert(id);
-    Remove(id);
+    Socket& socket = sockets_.Add(server.machine, SOCK_STREAM);
+    socket.name = name;
+    socket.state = Socket::kConnected;
+    socket.local = server.address;
+    socket.peer = client.address;
+    socket.options = listener->options;
+    server.socket = backlog_[name] = &socket;
+    server.file = std::move(file);
+    Watch(id, 1, EPOLL_CTL_ADD, EPOLLIN);
+    ReportContact(channel_, client.machine);
+    if (client.machine != kDriver) Transmit(id, 1, Segment::kAccept);
+    next_probe_ = std::min(next_probe_, KeepAlive(id, 1));
   }
 }
 
 void Network::Retry(End& end, Segment segment) const {
+  segment.sent = clock_.now();
   segment.due = clock_.now() + kRetryDelay;
   end.incoming_bytes += segment.bytes.size();
   end.incoming.push_front(std::move(segment));
 }
 
-void Network::Remove(int id) {
-  // A process that has just been started still has copies of our descriptors.
-  for (const End& end : streams_[id].ends) {
-    epoll_ctl(poller_.get(), EPOLL_CTL_DEL, end.file.get(), nullptr);
+// Sends a probe if one is due. Returns when the next one is.
+Nanos Network::KeepAlive(int id, int side) {
+  End& end = streams_[id][side];
+  const End& peer = streams_[id][1 - side];
+  if (end.gone || !end.socket || end.socket->state != Socket::kConnected ||
+      end.socket->Option(SOL_SOCKET, SO_KEEPALIVE) == 0) {
+    return kNever;
   }
-  if (id < 0) channel_.Interrupt("closed", id);
-  streams_.erase(id);
-  busy_.erase(id);
+  const Nanos now = clock_.now();
+  const Nanos idle = end.socket->Option(IPPROTO_TCP, TCP_KEEPIDLE) * kSecond;
+  const Nanos interval =
+      end.socket->Option(IPPROTO_TCP, TCP_KEEPINTVL) * kSecond;
+  // A segment may arrive before the next probe, and start the idle time again.
+  const auto next = [&] {
+    return std::min(end.heard_at + idle + end.probes * interval, now + idle);
+  };
+  if (now < next()) return next();
+  const Nanos limit = UserTimeout(end.socket);
+  if (!peer.incoming.empty()) {  // DeliverDue limits the wait for those.
+    end.heard_at = now;
+  } else if (limit != 0
+                 ? end.probes > 0 && now >= end.heard_at + limit
+                 : end.probes >= end.socket->Option(IPPROTO_TCP, TCP_KEEPCNT)) {
+    Abandon(id, side, ETIMEDOUT);
+    return kNever;
+  } else if (links_.IsOpen(end.machine, peer.machine) &&
+             links_.IsOpen(peer.machine, end.machine)) {
+    if (peer.gone) Transmit(id, 1 - side, Segment::kReset);
+    end.heard_at = now;
+    end.probes = 0;
+  } else {
+    // The option may have been set long after the last segment.
+    if (end.probes++ == 0) end.heard_at = now - idle;
+  }
+  return next();
+}
+
+void Network::Release(int id, int side) {
+  End& end = streams_[id][side];
+  // A process that has just been started still has copies of our descriptors.
+  epoll_ctl(poller_.get(), EPOLL_CTL_DEL, end.file.get(), nullptr);
+  end.file = {};
+  end.gone = true;
+  affected_.insert(end.machine);
+  busy_.insert(id);
+}
+
+// Ends one side without telling the other. What it has sent is lost.
+void Network::Abandon(int id, int side, int error) {
+  End& end = streams_[id][side];
+  End& peer = streams_[id][1 - side];
+  peer.incoming.clear();
+  peer.incoming_bytes = 0;
+  end.sent_finish = false;
+  busy_.insert(id);
+  if (end.gone) return;
+  if (end.machine == kDriver) {
+    channel_.Interrupt(peer.socket ? "closed" : "refused", id);
+  } else if (end.socket != nullptr) {
+    Socket& socket = *end.socket;
+    socket.peer = {};
+    socket.error = end.received_finish ? 0 : error;
+    if (socket.state == Socket::kConnecting) {
+      socket.state = Socket::kFailed;
+      if (error == ECONNRESET) socket.error = ECONNREFUSED;
+    }
+  }
+  Release(id, side);
 }
 
 }  // namespace harness::supervisor

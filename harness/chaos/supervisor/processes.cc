@@ -59,7 +59,7 @@ bool ResetProcess(const std::string& folder) {
       prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter) != 0) {
     _exit(errno);
   }
-  syscall(SYS_tkill, gettid(), SIGSTOP);
+  asm volatile("int3");  // A call that sends a signal would be trapped.
   execve(arguments[0], arguments, environment);
   dprintf(STDERR_FILENO, "cannot start %s: %s\n", arguments[0],
           std::strerror(errno));
@@ -98,7 +98,7 @@ void Processes::Start(int id, Machine machine,
 
 Thread& Processes::AddThread(int id, int tid, int pid) {
   if (tid == pid) {
-    processes_[pid] = {id, Fd(syscall(SYS_pidfd_open, pid, 0)), {}, {}};
+    processes_[pid] = {id, Fd(syscall(SYS_pidfd_open, pid, 0)), {}};
   }
   active_.insert(id);
   return machines_.at(id)
@@ -111,6 +111,7 @@ Thread& Processes::Adopt(const Thread& parent, int tid) {
   const bool sibling = syscall(SYS_tgkill, parent.pid(), tid, 0) == 0;
   Thread& child =
       AddThread(parent.machine(), tid, sibling ? parent.pid() : tid);
+  child.signalled = parent.signalled;
   ProcessOf(child).program = ProcessOf(parent).program;
   return child;
 }
@@ -125,15 +126,21 @@ void Processes::Reap(Thread& thread, int status) {
     EndProcess(pid, is_main ? std::optional(status) : std::nullopt);
     return;
   }
-  // The kernel's wake-up for pthread_join does not reach our waiters.
+  WakeChangedFutexes(machine);
   for (auto& [tid, other] : machine.threads) {
-    if (other.pid() != pid || !other.call) continue;
-    PendingCall& call = *other.call;
-    if (call.futex != 0 &&
-        other.Read<uint32_t>(call.futex) != call.futex_value) {
-      call.woken = other.ready = true;
+    other.ready |= other.pid() == pid && other.exits_alone;
+  }
+}
+
+// When a thread ends, the kernel changes the futexes of pthread_join and of
+// robust mutexes. Its wake-up does not reach our waiters.
+void Processes::WakeChangedFutexes(Machine& machine) {
+  for (auto& [tid, thread] : machine.threads) {
+    if (!thread.call || !thread.call->futex) continue;
+    FutexWait& wait = *thread.call->futex;
+    if (thread.Read<uint32_t>(thread.Argument(0)) != wait.value) {
+      wait.woken = thread.ready = true;
     }
-    other.ready |= other.exits_alone;
   }
 }
 
@@ -145,6 +152,8 @@ int Processes::RemoveProcess(int pid, std::optional<int> main_status) {
                   if (thread.pid() == pid && tid != pid) WaitForThread(tid);
                   return thread.pid() == pid;
                 });
+  machines_.at(processes_.at(pid).machine)
+      .timers.remove_if([pid](const Timer& timer) { return timer.pid == pid; });
   processes_.erase(pid);
   return main_status ? *main_status : WaitForThread(pid);
 }
@@ -154,6 +163,7 @@ void Processes::EndProcess(int pid, std::optional<int> main_status) {
   const int status = RemoveProcess(pid, main_status);
   if (pid != machines_.at(id).pid) {
     ReleaseParent(id, pid);
+    WakeChangedFutexes(machines_.at(id));
     NoteSignal(id);
     return;
   }
@@ -174,14 +184,47 @@ void Processes::KillMachine(int id) {
     RemoveProcess(pid, std::nullopt);
   }
   machines_.erase(id);
-  network_.CloseListeners(id);
+  WakeNeighbours(id);
+  neighbours_.erase(id);
 }
 
-void Processes::NoteSignal(int id) {
-  for (auto& [tid, thread] : machines_.at(id).threads) {
+void Processes::Signal(int id, int signal) {
+  if (!machines_.contains(id)) return;
+  kill(machines_.at(id).pid, signal);
+  NoteSignal(id);
+}
+
+// Linux offers the signal of a process to its main thread first. Under ptrace,
+// any thread that runs takes it.
+void Processes::NoteSignal(int id, int tid) {
+  active_.insert(id);
+  for (auto& [other, thread] : machines_.at(id).threads) {
+    if (tid != 0 && other != tid) continue;
     thread.signalled = true;
+    thread.awaits_child = false;
     thread.ready |= thread.vfork_child == 0;
+    thread.preferred |= tid == 0 && other == thread.pid() && thread.ready;
   }
+}
+
+bool Processes::IsElsewhere(int id, int tid) const {
+  return std::ranges::any_of(machines_, [&](const auto& entry) {
+    return entry.first != id && entry.second.threads.contains(tid);
+  });
+}
+
+void Processes::Introduce(int id, int pid) {
+  if (!processes_.contains(pid) || processes_.at(pid).machine == id) return;
+  neighbours_[id].insert(processes_.at(pid).machine);
+  neighbours_[processes_.at(pid).machine].insert(id);
+}
+
+void Processes::WakeNeighbours(int id) {
+  const auto found = neighbours_.find(id);
+  if (found == neighbours_.end()) return;
+  std::erase_if(found->second,
+                [&](int other) { return !machines_.contains(other); });
+  active_.insert(found->second.begin(), found->second.end());
 }
 
 void Processes::ReleaseParent(int id, int child) {
@@ -198,12 +241,11 @@ int Processes::ThreadCount(int pid) {
       [pid](const auto& entry) { return entry.second.pid() == pid; }));
 }
 
-void Processes::FillWithEntropy(const Thread& thread, uint64_t address,
-                                size_t size) {
+std::string Processes::Entropy(const Thread& thread, size_t size) {
   Random& entropy = MachineOf(thread).entropy;
   std::string bytes(size, 0);
   for (char& byte : bytes) byte = static_cast<char>(entropy.Next());
-  thread.WriteBytes(address, bytes);
+  return bytes;
 }
 
 }  // namespace harness::supervisor

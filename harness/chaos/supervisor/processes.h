@@ -4,30 +4,41 @@
 #include <linux/filter.h>
 #include <poll.h>
 
+#include <list>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/chaos/supervisor/base.h"
 #include "harness/chaos/supervisor/channel.h"
 #include "harness/chaos/supervisor/disk.h"
-#include "harness/chaos/supervisor/network.h"
+#include "harness/chaos/supervisor/timers.h"
 #include "harness/chaos/supervisor/tracee.h"
 
 namespace harness::supervisor {
 
+// A process or a file, and an address or an offset in it.
+using FutexKey = std::pair<std::string, uint64_t>;
+
+struct FutexWait {
+  FutexKey key;
+  uint32_t value = 0;
+  uint32_t bits = 0;
+  uint64_t order = 0;  // Waiters wake in this order.
+  bool woken = false;
+};
+
 // A trapped call keeps this until it completes.
 struct PendingCall {
   std::optional<Nanos> deadline;
+  bool follows_real_clock = false;  // A jump moves the deadline.
   std::vector<Fd> files;  // Our copies of the descriptors in `polled`.
   std::vector<pollfd> polled;
-  uint64_t futex = 0;  // The address that it waits on.
-  uint32_t futex_value = 0;
-  uint64_t futex_order = 0;  // Waiters wake in this order.
-  bool woken = false;
-  size_t written = 0;
+  std::optional<FutexWait> futex;
+  size_t transferred = 0;
   std::optional<Disk::Flush> flush;
   std::optional<Nanos> flush_ends;
   bool attempted = false;
@@ -41,22 +52,27 @@ struct Thread : Tracee {
   Nanos wake_at = kNever;
   std::optional<PendingCall> call;
   bool signalled = false;  // A signal may be pending.
-  int vfork_child = 0;     // It must not run until that has its own program.
+  bool preferred = false;  // It runs next, to take a signal of its process.
+  bool awaits_child = false;
+  int vfork_child = 0;  // It must not run until that has its own program.
   bool exits_alone = false;
 };
 
-// A timerfd. The program has an eventfd instead, to which we write.
-struct Timer {
-  Fd file;
-  Nanos due = kNever;
-  Nanos period = 0;
+// A signalfd, which is a doorbell.
+struct SignalFile {
+  ino_t inode = 0;
+  std::string doorbell;
+  int fd = 0;  // The number under which it was last used.
+  uint64_t mask = 0;
+  bool readable = false;
 };
 
 struct Process {
   int machine = 0;
   Fd pidfd;
   std::string program;
-  std::map<int, Timer> timers;  // By descriptor.
+  Nanos cpu_time = 0;
+  int timers_created = 0;
 };
 
 struct Machine {
@@ -67,13 +83,16 @@ struct Machine {
   bool paused = false;
   Nanos stall = 0;            // The longest delay of a call or an fsync.
   bool reports_sync = false;  // The driver waits for the next fsync.
-  uint64_t busy_calls = 0;    // Since all its threads last waited.
+  // Both count since all its threads last waited; `polls` also since any work.
+  uint64_t busy_calls = 0;
+  uint64_t polls = 0;
+  std::list<Timer> timers;
+  std::list<SignalFile> signal_files;
 };
 
 class Processes {
  public:
-  Processes(Channel& channel, Network& network)
-      : channel_(channel), network_(network) {}
+  explicit Processes(Channel& channel) : channel_(channel) {}
 
   // `machine` has its folder and its entropy. The program starts when the
   // scheduler runs it.
@@ -86,12 +105,20 @@ class Processes {
   void Reap(Thread& thread, int status);
   void KillProcess(int pid);
   void KillMachine(int id);
-  // Makes the machine's threads look for a pending signal.
-  void NoteSignal(int id);
+  // Sends a signal to the machine's first process, if the machine runs.
+  void Signal(int id, int signal);
+  // Makes one thread, or all of the machine, look for a pending signal.
+  void NoteSignal(int id, int tid = 0);
+  // True if another machine has this thread or process.
+  bool IsElsewhere(int id, int tid) const;
+  // The machine has a Unix socket to that of `pid`, which bypasses the network.
+  void Introduce(int id, int pid);
+  // To be called when the machine may have used such a socket.
+  void WakeNeighbours(int id);
   // Lets the parent of a vfork continue.
   void ReleaseParent(int id, int child);
   int ThreadCount(int pid);
-  void FillWithEntropy(const Thread& thread, uint64_t address, size_t size);
+  std::string Entropy(const Thread& thread, size_t size);
 
   std::map<int, Machine>& machines() { return machines_; }
   std::map<int, Process>& all() { return processes_; }
@@ -102,14 +129,15 @@ class Processes {
 
  private:
   Thread& AddThread(int id, int tid, int pid);
+  static void WakeChangedFutexes(Machine& machine);
   int RemoveProcess(int pid, std::optional<int> main_status);
   void EndProcess(int pid, std::optional<int> main_status);
 
   Channel& channel_;
-  Network& network_;
   std::map<int, Machine> machines_;
   std::map<int, Process> processes_;
   std::set<int> active_;
+  std::map<int, std::set<int>> neighbours_;
 };
 
 }  // namespace harness::supervisor

@@ -1,7 +1,6 @@
 #include "harness/chaos/supervisor/scheduler.h"
 
 #include <elf.h>
-#include <sys/eventfd.h>
 #include <sys/ptrace.h>
 #include <sys/wait.h>
 
@@ -19,6 +18,8 @@ namespace {
 // A busy machine lets the others run after this time.
 constexpr Nanos kSlice = 200 * kMicrosecond;
 constexpr uint64_t kStallOneIn = 30;
+// A machine that makes more calls without a wait counts as an endless loop.
+constexpr uint64_t kBusyCallsMax = 4'000'000;
 
 // Seeds AT_RANDOM and installs the clock. The stack has the argument count, the
 // arguments, the environment and the auxiliary vector.
@@ -29,12 +30,17 @@ void PrepareProgram(World& world, Thread& thread) {
   while (thread.Read<uint64_t>(at) != 0) at += 8;
   for (at += 8; thread.Read<uint64_t>(at) != AT_NULL; at += 16) {
     const auto [type, value] = thread.Read<std::array<uint64_t, 2>>(at);
-    if (type == AT_RANDOM) world.processes.FillWithEntropy(thread, value, 16);
+    if (type == AT_RANDOM) {
+      thread.WriteBytes(value, world.processes.Entropy(thread, 16));
+    }
     if (type == AT_SYSINFO_EHDR) Clock::Install(thread, value);
   }
   std::string& program = world.processes.ProcessOf(thread).program;
   program = ProgramOf(thread.pid());
   ShowAsOwnProgram(program);
+  world.processes.MachineOf(thread).timers.remove_if([&](const Timer& timer) {
+    return timer.pid == thread.pid() && timer.id != kAlarmTimer;
+  });
   world.processes.ReleaseParent(thread.machine(), thread.pid());
 }
 
@@ -45,8 +51,9 @@ bool EmulateTimeStamp(World& world, Thread& thread) {
   const bool with_processor = code == "\x0f\x01\xf9";
   if (!with_processor && !code.starts_with("\x0f\x31")) return false;
   world.clock.AdvanceTo(world.clock.now() + kMicrosecond);
-  registers.rax = world.clock.now() & UINT32_MAX;
-  registers.rdx = world.clock.now() >> 32;
+  const Nanos ticks = world.clock.Read(thread.machine(), ClockKind::kMonotonic);
+  registers.rax = ticks & UINT32_MAX;
+  registers.rdx = ticks >> 32;
   if (with_processor) registers.rcx = 0;
   registers.rip += with_processor ? 3 : 2;
   thread.StoreRegisters();
@@ -56,6 +63,7 @@ bool EmulateTimeStamp(World& world, Thread& thread) {
 // Runs the thread up to its next trapped call. The thread may be gone then.
 void Resume(World& world, Thread& thread) {
   ShowAsOwnProgram(world.processes.ProcessOf(thread).program);
+  world.clock.Show(thread.machine());
   NoteProgress();
   for (long signal = 0; thread.ready;) {
     ptrace(PTRACE_CONT, thread.tid(), 0, std::exchange(signal, 0));
@@ -87,14 +95,30 @@ void Resume(World& world, Thread& thread) {
   }
 }
 
+// Work takes its time, but a busy poll must not hold up virtual time. So its
+// calls take ever longer.
+Nanos CostOfCall(Machine& machine) {
+  const uint64_t endless =
+      std::max(++machine.busy_calls, kBusyCallsMax) - kBusyCallsMax;
+  return std::min<uint64_t>(1 + (machine.polls + endless) / 200, 1000) *
+         kMicrosecond;
+}
+
+Thread* PreferredThread(Machine& machine) {
+  for (auto& [tid, thread] : machine.threads) {
+    if (thread.preferred && thread.ready) return &thread;
+  }
+  return nullptr;
+}
+
 void Step(World& world, Machine& machine, Thread& thread, Random& random) {
-  // Calls take ever longer, so that a busy poll does not hold up virtual time.
-  const uint64_t cost =
-      std::min<uint64_t>(1 + machine.busy_calls++ / 200, 1000);
-  world.clock.AdvanceTo(world.clock.now() + cost * kMicrosecond);
+  const Nanos cost = CostOfCall(machine);
+  world.clock.AdvanceTo(world.clock.now() + cost);
+  world.processes.ProcessOf(thread).cpu_time += cost;
+  const bool preferred = std::exchange(thread.preferred, false);
   thread.wake_at = kNever;
   if (thread.call) {
-    if (machine.stall != 0 && !thread.call->attempted &&
+    if (machine.stall != 0 && !thread.call->attempted && !preferred &&
         random.Below(kStallOneIn) == 0) {
       ++world.stalls;
       thread.wake_at = world.clock.now() + random.Below(machine.stall);
@@ -107,6 +131,8 @@ void Step(World& world, Machine& machine, Thread& thread, Random& random) {
       return;
     }
     thread.call.reset();
+    const Thread* const first = PreferredThread(machine);
+    if (first != nullptr && first != &thread) return;
   }
   Resume(world, thread);
 }
@@ -135,14 +161,18 @@ bool RunSlice(World& world, int id) {
     std::vector<Thread*> ready = ReadyThreads(world, machine, tid == 0);
     if (ready.empty() && tid != 0) ready = ReadyThreads(world, machine, true);
     if (ready.empty()) {
-      machine.busy_calls = 0;
+      machine.busy_calls = machine.polls = 0;
       return false;
     }
     const auto last = std::ranges::find(ready, tid, &Thread::tid);
     const bool continues = last != ready.end() && random.Below(4) != 0;
-    Thread& thread = continues ? **last : *ready[random.Below(ready.size())];
-    tid = thread.tid();
-    Step(world, machine, thread, random);
+    Thread* thread = PreferredThread(machine);
+    if (thread == nullptr) {
+      thread = continues ? *last : ready[random.Below(ready.size())];
+    }
+    tid = thread->tid();
+    Step(world, machine, *thread, random);
+    world.processes.WakeNeighbours(id);
   }
   return true;
 }
@@ -157,18 +187,9 @@ Nanos WakeDue(World& world) {
     next = std::min(next, due);
   };
   for (auto& [id, machine] : world.processes.machines()) {
+    next = std::min(next, FireTimers(world, id));
     if (machine.paused) continue;
     for (auto& [tid, thread] : machine.threads) note(id, thread.wake_at);
-  }
-  for (auto& [pid, process] : world.processes.all()) {
-    for (auto& [fd, timer] : process.timers) {
-      note(process.machine, timer.due);
-      if (timer.due > now) continue;
-      const Nanos missed = timer.period ? (now - timer.due) / timer.period : 0;
-      eventfd_write(timer.file.get(), 1 + missed);
-      timer.due =
-          timer.period ? timer.due + (1 + missed) * timer.period : kNever;
-    }
   }
   return next;
 }
@@ -182,8 +203,9 @@ void RunUntil(World& world, Nanos until) {
       if (RunSlice(world, id)) active.insert(id);
     }
     const Nanos delivery = world.network.Advance(active);
-    const Nanos next =
-        std::min({until, delivery, CompleteAio(world), WakeDue(world)});
+    const Nanos datagram = world.datagrams.Advance(world.clock.now(), active);
+    const Nanos next = std::min(
+        {until, delivery, datagram, CompleteAio(world), WakeDue(world)});
     if (world.clock.now() >= until || world.channel.interrupted()) return;
     if (active.empty()) world.clock.AdvanceTo(next);
   }

@@ -186,8 +186,8 @@ std::string StatusText(World& /*world*/, const Thread& thread) {
          "Mems_allowed:\t1\nMems_allowed_list:\t0";
 }
 
-Nanos UptimeOf(World& world, const Thread& /*thread*/) {
-  return world.clock.now() - kEpoch;
+Nanos UptimeOf(World& world, const Thread& thread) {
+  return world.clock.Read(thread.machine(), ClockKind::kMonotonic);
 }
 
 std::string UptimeText(World& world, const Thread& thread) {
@@ -203,7 +203,7 @@ std::string LoadText(World& world, const Thread& thread) {
                             std::to_string(uptime / (10 * kMillisecond)) +
                             " 0 0 0 0 0 0\n";
   return "cpu " + times + "cpu0" + times + "intr 0\nctxt 0\nbtime " +
-         std::to_string((world.clock.now() - uptime) / kSecond) +
+         std::to_string((RealTime(world, thread) - uptime) / kSecond) +
          "\nprocesses 1\nprocs_running 1\nprocs_blocked 0";
 }
 
@@ -218,8 +218,8 @@ const std::map<std::string, TextMaker>& ChangingFiles() {
       {"/proc/uptime", UptimeText},
       {"/proc/sys/kernel/random/boot_id",
        [](World& world, const Thread& thread) {
-         const uint64_t first = world.processes.MachineOf(thread).pid;
-         Random random{world.seed, kEntropy, 0, first};
+         Random random{world.seed, kBoot,
+                       UptimeOf(world, thread) - world.clock.now()};
          return UuidFrom(random);
        }},
       {"/proc/sys/kernel/random/uuid", [](World& world, const Thread& thread) {
@@ -273,7 +273,7 @@ void CreateSystemFiles() {
 
 bool HoldsSystemFiles(dev_t device) {
   static const auto device_of = [](const char* folder) {
-    struct stat info {};
+    struct stat info{};
     stat(folder, &info);
     return info.st_dev;
   };

@@ -1,15 +1,14 @@
 #include "harness/chaos/supervisor/watchdog.h"
 
-#include <sys/syscall.h>
 #include <sys/time.h>
 #include <unistd.h>
 
 #include <csignal>
 #include <cstdlib>
-#include <map>
 #include <optional>
 
 #include "harness/chaos/supervisor/base.h"
+#include "harness/chaos/supervisor/calls_untrapped.h"
 #include "harness/chaos/supervisor/sandbox.h"
 #include "harness/chaos/supervisor/wire.h"
 
@@ -24,21 +23,6 @@ constexpr int kSpinSecondsMax = 5;
 // Since the last progress.
 std::optional<long> first_cpu_ticks;
 int blocked_ticks = 0;
-
-std::string CallName(long number) {
-  static const std::map<long, std::string> may_block = {
-      {SYS_open, "open"},         {SYS_openat, "openat"},
-      {SYS_flock, "flock"},       {SYS_fcntl, "fcntl"},
-      {SYS_connect, "connect"},   {SYS_recvfrom, "recvfrom"},
-      {SYS_recvmsg, "recvmsg"},   {SYS_recvmmsg, "recvmmsg"},
-      {SYS_sendmsg, "sendmsg"},   {SYS_sendmmsg, "sendmmsg"},
-      {SYS_sendfile, "sendfile"}, {SYS_splice, "splice"},
-      {SYS_semop, "semop"},       {SYS_semtimedop, "semtimedop"},
-      {SYS_msgrcv, "msgrcv"},     {SYS_mq_timedreceive, "mq_timedreceive"}};
-  const auto found = may_block.find(number);
-  return found != may_block.end() ? found->second
-                                  : "number " + std::to_string(number);
-}
 
 // `stat` starts at the state, which is field 3. Fields 14 and 15 are the times.
 long CpuTicks(const std::string& stat) {
@@ -75,7 +59,7 @@ void CheckProgress(const ThreadId& thread) {
   blocked_ticks = stat[0] == 'S' ? blocked_ticks + 1 : 0;
   if (blocked_ticks >= kBlockedTicksMax) {
     const std::string call = ReadOfThread(thread, "syscall");
-    Abort(NameOf(thread) + " blocks in the system call " +
+    Abort(NameOf(thread) + " blocks in " +
           CallName(std::strtol(call.c_str(), nullptr, 10)) +
           ", which is not supported");
   }
