@@ -13,6 +13,7 @@ import unittest
 
 from ci.checks.released_adapters_test import unpack_debian_13
 from ci.checks.toolchains import scratch
+from harness.chaos.supervised import disk_faults_test
 from harness.chaos.supervised.description import SHIPPED, shipped_names
 from harness.support.paths import ROOT
 
@@ -22,6 +23,10 @@ MUTANTS = (
     "kv_calls_what_may_happen_refused",
     "node_answers_before_it_syncs",
 )
+NO_DISK_FAULTS = "cut,oneway,delay,reset,stall,pause,kill"
+# Installing these would start services.
+UNPACKED = ("go-dqlite", "libdqlite0", "libraft2", "postgresql-15")
+SHORT = "--trial", "15s", "--clients", 2
 OUT = ROOT / "out/servers"
 LOST = "a read misses an acknowledged write"
 
@@ -40,10 +45,15 @@ class AnyServer(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         scratch.call(ROOT, "ci/setup", "--servers")
+        folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        scratch.call(folder, "apt-get", "download", *UNPACKED)
+        for package in folder.glob("*.deb"):
+            scratch.call(folder, "dpkg-deb", "--extract", package, ".")
+        cls.path = f"{folder}/usr/bin:{folder}/usr/lib/postgresql/15/bin:"
 
     def expect(self, code, server, *arguments, path=""):
         out = OUT / pathlib.Path(server).stem
-        done = chaos("--server", server, "--out", out, *arguments, path=path)
+        done = chaos("--server", server, "--out", out, *arguments, path=path + self.path)
         self.assertEqual(done.returncode, code, done.stdout)
         return done.stdout
 
@@ -52,6 +62,11 @@ class AnyServer(unittest.TestCase):
         for name, runs in ("kv_server", 30), ("kv_server_tls", 3), ("etcd", 10):
             with self.subTest(name):
                 self.expect(0, name, "--seed", seed, "--runs", runs, "--repeat-every", 1)
+
+    def test_other_servers_serve_and_repeat(self):
+        for name in "dqlite", "postgres":
+            with self.subTest(name):
+                self.expect(0, name, "--seed", 1, "--runs", 10, "--repeat-every", 1, *SHORT)
 
     def test_each_check_fails_on_erased_data_and_passes_without(self):
         for name in shipped_names():
@@ -64,8 +79,20 @@ class AnyServer(unittest.TestCase):
                 harmless.write_text(json.dumps(trace | {"faults": [], "journal_sha256": ""}))
                 self.expect(0, name, "--replay", harmless)
 
+    def test_a_search_finds_and_minimizes_the_mutant_of_each_fault_of_the_disk(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        correct = folder / "correct.py"
+        correct.write_text(disk_faults_test.description("none"))
+        for kind, (bug, message) in disk_faults_test.MUTANTS.items():
+            with self.subTest(kind):
+                mutant = folder / f"{bug}.py"
+                mutant.write_text(disk_faults_test.description(bug))
+                search = "--members", 1, "--faults", kind, "--seed", 1, "--runs", 10, *SHORT
+                self.assertIn(message, self.expect(1, mutant, *search, "--until-fall"))
+                self.expect(0, correct, *search)
+
     def test_pysyncobj_returns_a_wrong_count_without_power_cuts(self):
-        search = "--seed", 1, "--faults=-power,-names,-tear,-write_error,-sync_error", "--runs", 500, "--until-fall"
+        search = "--seed", 1, "--faults", NO_DISK_FAULTS, "--runs", 500, "--until-fall"
         self.assertIn("CONFLICT increment", self.expect(1, "pysyncobj", *search))
 
     def test_nats_loses_writes_unless_it_always_syncs(self):

@@ -5,6 +5,7 @@ import json
 from typing import Any
 
 ELECTION_TIMEOUT = 1
+EXCLUDED_FAULTS = ["names"]  # etcd does not sync the parent of its new data directory.
 
 
 def command(node: int, nodes: tuple[int, ...]) -> str:

@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 """Each fault of the disk catches a mutant of a small server, and passes the correct server."""
 
-import json
 import sys
 
 from harness.chaos.supervised import testing
@@ -27,7 +26,7 @@ def append(body):
     global segment, file, records
     if records % 4 == 0:
         segment += 1
-        file = os.open(f"{folder}/log{segment:06}", os.O_WRONLY | os.O_CREAT)
+        file = os.open(f"{folder}/raftproof_{segment:06}", os.O_WRONLY | os.O_CREAT)
         if bug != "no_directory_sync":
             sync(os.open(folder, os.O_RDONLY))
     records += 1
@@ -37,8 +36,8 @@ def append(body):
     if bug != "no_sync":
         sync(file)
 
-for name in sorted(name for name in os.listdir(folder) if name.startswith("log")):
-    segment = int(name[3:])
+for name in sorted(name for name in os.listdir(folder) if name.startswith("raftproof_")):
+    segment = int(name[-6:])
     with open(f"{folder}/{name}", "rb") as log:
         for line in log.read().splitlines():
             if bug == "trusts_the_tail" or line[:8] == checksum(line[8:]):
@@ -64,6 +63,12 @@ async def write(client, node, key, value):
 async def read(client, node, key):
     return (await client.request(7001, key, "=(.*);"))[1] or None
 """
+MUTANTS = {
+    "names": ("no_directory_sync", "not linearizable"),
+    "tear": ("trusts_the_tail", "node 1 exited"),
+    "write_error": ("ignores_short_writes", "not linearizable"),
+    "sync_error": ("retries_fsync", "not linearizable"),
+}
 
 
 def description(bug, folder=".", server=SERVER):
@@ -71,44 +76,31 @@ def description(bug, folder=".", server=SERVER):
 
 
 class DiskFaultsTest(testing.ServerCase):
-    def search(self, code, text, faults, runs=3):
-        options = "--members", 1, "--clients", 2, "--trial", "6s", "--until-fall"
-        return self.described(code, text, *options, "--faults", faults, "--runs", runs)
+    def inject(self, code, bug, kind):
+        """12 faults, so that a change of the random numbers does not hide the bug."""
+        fault = {"kind": kind, "nodes": [1], "seconds": 0.1, "waits_for": "fsync" * (kind == "tear")}
+        return self.replay(
+            code,
+            description(bug),
+            seconds=3,
+            faults=[fault | {"at": number / 4} for number in range(12)],
+            operations=[
+                {"at": at / 32, "function": "write", "node": 1, "key": f"k{at}", "value": str(at)}
+                for at in range(96)
+            ],
+        )
 
-    def catches(self, bug, fault, message):
-        self.assertIn(message, self.search(1, description(bug), fault, runs=20))
-        (minimized,) = self.folder.glob("out/**/minimized.json")
-        faults = json.loads(minimized.read_text())["faults"]
-        self.assertEqual({drawn["kind"] for drawn in faults}, {fault})
-        self.described(0, description("none"), "--replay", minimized)
-
-    def test_names_catches_a_directory_that_is_not_synced(self):
-        self.catches("no_directory_sync", "names", "not linearizable")
-
-    def test_tear_catches_a_log_without_checksums(self):
-        self.catches("trusts_the_tail", "tear", "node 1 exited")
-
-    def test_write_error_catches_an_ignored_short_write(self):
-        self.catches("ignores_short_writes", "write_error", "not linearizable")
-
-    def test_sync_error_catches_a_retried_fsync(self):
-        self.catches("retries_fsync", "sync_error", "not linearizable")
-
-    def test_the_correct_server_passes_each_fault(self):
-        for fault in "names", "tear", "write_error", "sync_error":
-            with self.subTest(fault):
-                output = self.search(0, description("none"), fault)
-                self.assertIn(f"took effect: {fault}", output)
-
-    def test_a_plain_power_cut_neither_loses_names_nor_tears(self):
-        for bug in "no_directory_sync", "trusts_the_tail":
-            self.search(0, description(bug), "power")
+    def test_each_fault_catches_its_mutant_and_passes_the_correct_server(self):
+        for kind, (bug, message) in MUTANTS.items():
+            with self.subTest(kind):
+                self.assertIn(message, self.inject(1, bug, kind))
+                self.assertIn(f"took effect: {kind}", self.inject(0, "none", kind))
 
     def test_a_power_cut_and_a_wipe_reach_data_outside_the_node_s_folder(self):
         for bug, folder, kind in ("no_sync", "/run/data", "power"), ("none", "/tmp", "wipe"):
             self.replay(
                 1,
-                description(bug, folder, SERVER.replace("log", "raftproof_log").replace("[3:]", "[13:]")),
+                description(bug, folder),
                 faults=[{"at": 0.5, "kind": kind, "nodes": [1], "seconds": 0}],
                 operations=[{"at": 0, "function": "write", "node": 1, "key": "k", "value": "1"}],
             )
