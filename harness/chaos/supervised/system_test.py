@@ -171,10 +171,15 @@ while os.read(file, 1):
     poller.poll(0)
 for _ in range(100_000):
     time.time()
-assert time.monotonic() - begin < 0.1
+assert time.monotonic() - begin < 0.2
 for polls in range(20_000):
     poller.poll(0)
 assert time.monotonic() - begin > 1
+# A thread that waits busily for the clock does not keep the others from running.
+sleeper = threading.Thread(target=time.sleep, args=[0.01])
+sleeper.start()
+while sleeper.is_alive():
+    time.time(), libc.time(None), libc.gettimeofday(ctypes.create_string_buffer(16), None)
 """)
 
     def test_what_is_not_supported_is_named(self):

@@ -116,8 +116,10 @@ void NotePoll(World& world, const Thread& thread, const PendingCall& call) {
   world.processes.MachineOf(thread).polls += !call.attempted;
 }
 
-void NoteWork(World& world, const Thread& thread) {
-  world.processes.MachineOf(thread).polls = 0;
+void NoteWork(World& world, const Thread& thread, bool on_file) {
+  Machine& machine = world.processes.MachineOf(thread);
+  machine.polls = 0;
+  if (on_file) machine.clock_readings = 0;
 }
 
 Nanos Deadline(World& world, Thread& thread, PendingCall& call,

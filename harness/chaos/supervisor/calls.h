@@ -94,7 +94,7 @@ void NoteUnmodelled(World& world, const Thread& thread,
 
 // A machine that polls without working makes time pass ever faster.
 void NotePoll(World& world, const Thread& thread, const PendingCall& call);
-void NoteWork(World& world, const Thread& thread);
+void NoteWork(World& world, const Thread& thread, bool on_file);
 
 // `address` points to a timespec, or is null. That is a duration, unless it is
 // a reading of `clock`. A call's first deadline stays.

@@ -247,7 +247,7 @@ Next WriteToDisk(World& world, Thread& thread, PendingCall& call,
   if (!IsRegularOnDisk(world, file, info) || !IsOpenForWriting(file)) {
     return Next::kResume;
   }
-  NoteWork(world, thread);
+  NoteWork(world, thread, true);
   const bool can_be_short =
       thread.number() == SYS_write || thread.number() == SYS_pwrite64;
   const long asked =

@@ -85,7 +85,8 @@ Next Read(World& world, Thread& thread, PendingCall& call) {
   struct stat info{};
   if (fstat(file.get(), &info) != 0) return Next::kResume;
   const bool has_data = HasData(file, info);
-  has_data ? NoteWork(world, thread) : NotePoll(world, thread, call);
+  has_data ? NoteWork(world, thread, S_ISREG(info.st_mode))
+           : NotePoll(world, thread, call);
   const bool plain =
       thread.number() == SYS_read || thread.number() == SYS_readv;
   if (S_ISREG(info.st_mode) || (plain && BufferSize(thread) == 0)) {
@@ -93,7 +94,7 @@ Next Read(World& world, Thread& thread, PendingCall& call) {
   }
   // /dev/random and /dev/urandom.
   if (info.st_rdev == makedev(1, 8) || info.st_rdev == makedev(1, 9)) {
-    NoteWork(world, thread);
+    NoteWork(world, thread, false);
     const size_t size = std::min<size_t>(BufferSize(thread), 1 << 25);
     Scatter(thread, 0, world.processes.Entropy(thread, size));
     return Return(thread, static_cast<long>(size));

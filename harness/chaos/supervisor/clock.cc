@@ -15,32 +15,32 @@
 
 // Replacements for the vDSO's functions. They run one page above Clock::Shared.
 // Label 1 takes the position of an offset in %r8, and returns seconds and
-// nanoseconds. A reading takes 20 ns, and after 2^22 of them without a stop
-// ever longer, to end busy waits. The masks are those of KindOfClock; the
-// supervisor handles any other clock.
+// nanoseconds. It sets the sign flag instead if the thread must stop, and label
+// 5 then makes the system call. The masks are those of KindOfClock.
 asm(R"(.pushsection .rodata
 .globl clock_code, clock_code_gettime, clock_code_gettimeofday
 .globl clock_code_time, clock_code_enosys, clock_code_end
 clock_code:
-1: leaq clock_code-4096(%rip), %rcx
-   incq 8(%rcx); movq 8(%rcx), %rax; subq $0x400000, %rax; jae 4f
-   xorl %eax, %eax
-4: shrq $8, %rax; addq $20, %rax; addq %rax, (%rcx)
-   movq (%rcx), %rax; addq (%rcx,%r8), %rax
-   xorl %edx, %edx; movl $1000000000, %ecx; divq %rcx; ret
+1: leaq clock_code-4096(%rip), %rcx; decq 8(%rcx); js 4f
+   movq 16(%rcx), %rax; addq %rax, (%rcx); movq (%rcx), %rax
+   addq (%rcx,%r8), %rax; xorl %edx, %edx; movl $1000000000, %ecx; divq %rcx
+   testq %rax, %rax
+4: ret
+5: movl %r9d, %eax; syscall; ret
 clock_code_gettime:
-   cmpl $11, %edi; ja 5f
-   movl $16, %r8d; movl $0x921, %eax; btl %edi, %eax; jc 6f
-   movl $24, %r8d; movl $0x2d2, %eax; btl %edi, %eax; jc 6f
-5: movl $228, %eax; syscall; ret
-6: call 1b; movq %rax, (%rsi); movq %rdx, 8(%rsi); xorl %eax, %eax; ret
+   movl $228, %r9d; cmpl $11, %edi; ja 5b
+   movl $24, %r8d; movl $0x921, %eax; btl %edi, %eax; jc 6f
+   movl $32, %r8d; movl $0x2d2, %eax; btl %edi, %eax; jnc 5b
+6: call 1b; js 5b; movq %rax, (%rsi); movq %rdx, 8(%rsi); xorl %eax, %eax; ret
 clock_code_gettimeofday:
    testq %rdi, %rdi; jz 2f
-   movl $16, %r8d; call 1b; movq %rax, (%rdi); movl %edx, %eax
+   movl $96, %r9d; movl $24, %r8d; call 1b; js 5b
+   movq %rax, (%rdi); movl %edx, %eax
    xorl %edx, %edx; movl $1000, %ecx; divl %ecx; movq %rax, 8(%rdi)
 2: xorl %eax, %eax; ret
 clock_code_time:
-   movl $16, %r8d; call 1b; testq %rdi, %rdi; jz 3f; movq %rax, (%rdi)
+   movl $201, %r9d; movl $24, %r8d; call 1b; js 5b
+   testq %rdi, %rdi; jz 3f; movq %rax, (%rdi)
 3: ret
 clock_code_enosys:
    movq $-38, %rax; ret
@@ -121,6 +121,10 @@ void Clock::Reboot(int machine) {
 int64_t Clock::SetError(int machine, int64_t error) {
   return static_cast<int64_t>(error -
                               std::exchange(OffsetsOf(machine).real, error));
+}
+
+void Clock::Show(int machine, Nanos reading_cost) {
+  *shared_ = {now(), kReadingsMax, reading_cost, OffsetsOf(machine)};
 }
 
 void Clock::Install(Tracee& tracee, uint64_t vdso) {

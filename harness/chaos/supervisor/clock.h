@@ -22,10 +22,7 @@ class Clock {
   explicit Clock(uint64_t seed);
 
   Nanos now() const { return shared_->now; }
-  void AdvanceTo(Nanos time) {
-    shared_->now = std::max(now(), time);
-    shared_->readings = 0;
-  }
+  void AdvanceTo(Nanos time) { shared_->now = std::max(now(), time); }
 
   // `kind` is kReal or kMonotonic.
   Nanos Read(int machine, ClockKind kind);
@@ -36,13 +33,18 @@ class Clock {
   // Sets how far the real clock is ahead. Returns the size of the jump.
   int64_t SetError(int machine, int64_t error);
 
-  // To be called before a thread of the machine runs.
-  void Show(int machine) { shared_->offsets = OffsetsOf(machine); }
+  // To be called before a thread of the machine runs. It stops after
+  // kReadingsMax readings, so that a busy wait lets the others run.
+  void Show(int machine, Nanos reading_cost);
+  // Since the last call of Show.
+  uint64_t readings() const { return kReadingsMax - shared_->readings_left; }
   // Maps the clock into a process that has just started a program, and makes
   // its vDSO, which is at `vdso`, read that clock.
   static void Install(Tracee& tracee, uint64_t vdso);
 
  private:
+  static constexpr int64_t kReadingsMax = 1024;
+
   // What a clock adds to the virtual time, modulo 2^64.
   struct Offsets {
     Nanos real = 0;
@@ -50,7 +52,8 @@ class Clock {
   };
   struct Shared {
     Nanos now = 0;
-    uint64_t readings = 0;  // Since the last stop.
+    int64_t readings_left = 0;
+    Nanos reading_cost = 0;
     Offsets offsets;
   };
   Offsets& OffsetsOf(int machine);

@@ -83,9 +83,10 @@ struct Machine {
   bool paused = false;
   Nanos stall = 0;            // The longest delay of a call or an fsync.
   bool reports_sync = false;  // The driver waits for the next fsync.
-  // Both count since all its threads last waited; `polls` also since any work.
+  // These count since all its threads last waited.
   uint64_t busy_calls = 0;
-  uint64_t polls = 0;
+  uint64_t polls = 0;           // Also since its last transfer of data.
+  uint64_t clock_readings = 0;  // Also since its last transfer on a file.
   std::list<Timer> timers;
   std::list<SignalFile> signal_files;
 };

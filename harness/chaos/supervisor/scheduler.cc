@@ -63,7 +63,9 @@ bool EmulateTimeStamp(World& world, Thread& thread) {
 // Runs the thread up to its next trapped call. The thread may be gone then.
 void Resume(World& world, Thread& thread) {
   ShowAsOwnProgram(world.processes.ProcessOf(thread).program);
-  world.clock.Show(thread.machine());
+  // Readings of a clock take ever longer too, to end a busy wait.
+  uint64_t& readings = world.processes.MachineOf(thread).clock_readings;
+  world.clock.Show(thread.machine(), 20 + readings / 128);
   NoteProgress();
   for (long signal = 0; thread.ready;) {
     ptrace(PTRACE_CONT, thread.tid(), 0, std::exchange(signal, 0));
@@ -75,6 +77,7 @@ void Resume(World& world, Thread& thread) {
     thread.LoadRegisters();
     const int event = status >> 16;
     if (event == PTRACE_EVENT_SECCOMP) {
+      readings += world.clock.readings();
       thread.call = PendingCall();
       return;
     }
@@ -161,7 +164,7 @@ bool RunSlice(World& world, int id) {
     std::vector<Thread*> ready = ReadyThreads(world, machine, tid == 0);
     if (ready.empty() && tid != 0) ready = ReadyThreads(world, machine, true);
     if (ready.empty()) {
-      machine.busy_calls = machine.polls = 0;
+      machine.busy_calls = machine.polls = machine.clock_readings = 0;
       return false;
     }
     const auto last = std::ranges::find(ready, tid, &Thread::tid);
