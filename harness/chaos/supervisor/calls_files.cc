@@ -29,20 +29,19 @@ bool IsOpenForWriting(const Fd& file) {
 }
 
 // A flush takes time, in which other threads run and the power can fail.
-// Returns true once it is time to end `call.flush`.
-bool HasFlushed(World& world, Thread& thread, PendingCall& call) {
+Nanos FlushEnd(World& world, Thread& thread, PendingCall& call) {
   if (!call.flush_ends) {
     call.flush_ends = FlushDeadline(world, thread.machine());
   }
-  return world.clock.now() >= *call.flush_ends;
+  return *call.flush_ends;
 }
 
 // The kernel has run the call, and its result stands unless the flush fails.
 Next AwaitFlush(World& world, Thread& thread, PendingCall& call) {
-  if (!HasFlushed(world, thread, call)) {
-    return BlockUntil(thread, *call.flush_ends);
-  }
-  return EndFlush(world, *call.flush) ? Next::kResume : Return(thread, -EIO);
+  const Nanos end = FlushEnd(world, thread, call);
+  if (world.clock.now() < end) return BlockUntil(thread, end);
+  return !call.flush || EndFlush(world, *call.flush) ? Next::kResume
+                                                     : Return(thread, -EIO);
 }
 
 Next SyncFile(World& world, Thread& thread, PendingCall& call) {
@@ -98,9 +97,8 @@ Next SyncAll(World& world, Thread& thread, PendingCall& call) {
     call.flush = world.disk.BeginFlush(thread.machine());
     world.disk.AddAllToFlush(*call.flush);
   }
-  if (!HasFlushed(world, thread, call)) {
-    return BlockUntil(thread, *call.flush_ends);
-  }
+  const Nanos end = FlushEnd(world, thread, call);
+  if (world.clock.now() < end) return BlockUntil(thread, end);
   Disk::Commit(*call.flush);
   return Return(thread, 0);
 }
@@ -251,7 +249,9 @@ Next WriteToDisk(World& world, Thread& thread, PendingCall& call,
   const bool can_be_short =
       thread.number() == SYS_write || thread.number() == SYS_pwrite64;
   const long asked =
-      can_be_short ? std::min<long>(thread.Argument(2) & LONG_MAX, INT_MAX) : 1;
+      can_be_short
+          ? static_cast<long>(std::min<uint64_t>(thread.Argument(2), INT_MAX))
+          : 1;
   const long admitted = AdmitWrite(world, thread.machine(), info, asked);
   if (admitted < 0) return Return(thread, admitted);
   DurableData& data =

@@ -27,7 +27,7 @@ bool IsSameInode(const std::optional<struct stat>& one,
 }  // namespace
 
 Disk::Disk() {
-  struct stat info {};
+  struct stat info{};
   stat(kDiskRoot, &info);
   device_ = info.st_dev;
 }
@@ -60,7 +60,7 @@ std::vector<Disk::Listed> Disk::ListBelow(const fs::path& folder) {
 }
 
 Fd Disk::OpenByInode(DiskFile& file) {
-  struct stat info {};
+  struct stat info{};
   if (lstat(file.last_seen_at.c_str(), &info) != 0 ||
       info.st_ino != file.inode) {
     file.last_seen_at.clear();
@@ -72,7 +72,7 @@ Fd Disk::OpenByInode(DiskFile& file) {
 }
 
 void Disk::NoteSharedMemory() {
-  struct stat info {};
+  struct stat info{};
   if (lstat("/dev/shm", &info) == 0 && Holds(info.st_dev)) {
     FileOf(info)->in_memory = true;
   }
@@ -82,7 +82,7 @@ void Disk::NoteSharedMemory() {
 void Disk::ForgetClosedTemporaries() {
   std::erase_if(temporaries_, [this](const auto& entry) {
     const auto& [inode, file] = entry;
-    struct stat info {};
+    struct stat info{};
     if (fstat(file.get(), &info) == 0 && info.st_nlink > 0) return true;
     if (fcntl(file.get(), F_SETLEASE, F_WRLCK) != 0) return false;
     files_.erase(inode);
@@ -91,7 +91,7 @@ void Disk::ForgetClosedTemporaries() {
 }
 
 void Disk::NoteOpenForWriting(int machine, const Fd& file) {
-  struct stat info {};
+  struct stat info{};
   fstat(file.get(), &info);
   const DiskFilePointer opened = FileOf(info);
   opened->openers.insert(NodeOrClient(machine));
@@ -113,12 +113,22 @@ DurableData& Disk::NoteWrite(int machine, const struct stat& info, Nanos now) {
   return file.data;
 }
 
+UnsyncedName& Disk::UnsyncedNameOf(const NameChange& change) {
+  const auto [entry, is_first] =
+      FileOf(change.directory)->names.try_emplace(change.name);
+  if (is_first) {
+    entry->second.since = ++sequence_;
+    if (change.before) entry->second.durable = FileOf(*change.before);
+  }
+  return entry->second;
+}
+
 // Clients never lose power, so their changes are durable at once.
 void Disk::NoteName(int machine, const NameChange& change, Nanos now) {
   DiskFile& directory = *FileOf(change.directory);
   directory.written_at = now;
-  const auto before = change.before ? FileOf(*change.before) : nullptr;
-  if (before) {
+  if (change.before) {
+    const DiskFilePointer before = FileOf(*change.before);
     before->mode = change.before->st_mode;
     before->link_target = change.link_target;
   }
@@ -133,16 +143,11 @@ void Disk::NoteName(int machine, const NameChange& change, Nanos now) {
     directory.names.erase(change.name);
     return;
   }
-  const auto [entry, is_first] = directory.names.try_emplace(change.name);
-  UnsyncedName& name = entry->second;
-  if (is_first) {
-    name.since = ++sequence_;
-    name.durable = before;
-  }
+  UnsyncedName& name = UnsyncedNameOf(change);
   name.node = machine;
   name.current = after;
   if (name.durable == after && name.renames.empty()) {
-    directory.names.erase(entry);
+    directory.names.erase(change.name);
   }
 }
 
@@ -150,16 +155,10 @@ void Disk::NoteNames(int machine, const std::vector<NameChange>& changes,
                      Nanos now) {
   if (IsSameInode(changes[0].before, changes[0].after)) return;
   if (changes.size() == 2 && machine < kFirstClient) {
-    for (const auto& [one, other] :
-         {std::pair{&changes[0], &changes[1]}, {&changes[1], &changes[0]}}) {
-      const auto [entry, is_first] =
-          FileOf(one->directory)->names.try_emplace(one->name);
-      if (is_first) {
-        entry->second.since = ++sequence_;
-        if (one->before) entry->second.durable = FileOf(*one->before);
-      }
-      entry->second.renames[{other->directory.st_ino, other->name}] =
-          FileOf(other->directory);
+    for (size_t i = 0; i < 2; ++i) {
+      const NameChange& other = changes[1 - i];
+      UnsyncedNameOf(changes[i]).renames[{other.directory.st_ino, other.name}] =
+          FileOf(other.directory);
     }
   }
   for (const NameChange& change : changes) NoteName(machine, change, now);
@@ -192,7 +191,7 @@ void Disk::AddNameToFlush(Flush& flush, const DiskFilePointer& directory,
 }
 
 void Disk::AddToFlush(Flush& flush, const Fd& file, ByteRange range) {
-  struct stat info {};
+  struct stat info{};
   fstat(file.get(), &info);
   if (Find(info.st_ino) == nullptr) return;
   const DiskFilePointer flushed = FileOf(info);

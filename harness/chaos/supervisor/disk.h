@@ -50,7 +50,7 @@ struct DiskFile {
 
 // What a name was before a call, and is after it.
 struct NameChange {
-  struct stat directory {};
+  struct stat directory{};
   std::string name;
   std::optional<struct stat> before;
   std::optional<struct stat> after;
@@ -123,13 +123,14 @@ class Disk {
  private:
   struct Listed {
     std::filesystem::path path;
-    struct stat info {};
+    struct stat info{};
   };
 
   // A directory precedes its entries.
   static std::vector<Listed> ListBelow(const std::filesystem::path& folder);
   DiskFilePointer FileOf(const struct stat& info);
   Fd OpenByInode(DiskFile& file);
+  UnsyncedName& UnsyncedNameOf(const NameChange& change);
   void NoteName(int machine, const NameChange& change, Nanos now);
   static void AddNameToFlush(Flush& flush, const DiskFilePointer& directory,
                              const std::string& name,

@@ -21,7 +21,7 @@ fs::path Detached() { return fs::path(kDiskRoot) / "detached"; }
 fs::path Detached(ino_t inode) { return Detached() / std::to_string(inode); }
 
 struct stat StatusAt(const fs::path& path) {
-  struct stat info {};
+  struct stat info{};
   lstat(path.c_str(), &info);
   return info;
 }

@@ -56,7 +56,7 @@ std::set<off_t> DifferingPages(const PageMap& one, const PageMap& other) {
 }
 
 off_t SizeOfFile(const Fd& file) {
-  struct stat info {};
+  struct stat info{};
   if (fstat(file.get(), &info) != 0) Abort("cannot open a node's file");
   return info.st_size;
 }
