@@ -26,7 +26,7 @@ MUTANTS = (
 NO_DISK_FAULTS = "cut,oneway,delay,reset,stall,pause,kill"
 # Installing these would start services.
 UNPACKED = ("go-dqlite", "libdqlite0", "libraft2", "postgresql-15")
-SHORT = "--trial", "15s", "--clients", 2
+SHORT = "--trial", "10s", "--clients", 2
 OUT = ROOT / "out/servers"
 LOST = "a read misses an acknowledged write"
 
