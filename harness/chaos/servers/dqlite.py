@@ -8,6 +8,11 @@ ELECTION_TIMEOUT = 3
 BUSY = b"database is locked"  # Another write is in progress.
 
 
+def setup(nodes: tuple[int, ...]) -> str:
+    """The demo would create its folder without syncing the parent."""
+    return "mkdir -p " + " ".join(f"{node}/127.0.0.1:{8000 + node}" for node in nodes)
+
+
 def command(node: int, nodes: tuple[int, ...]) -> str:
     # The packages may be unpacked anywhere.
     prefix = pathlib.Path(shutil.which("dqlite-demo") or "/usr/bin/dqlite-demo").parents[1]
