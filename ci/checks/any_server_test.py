@@ -25,7 +25,8 @@ MUTANTS = (
 )
 NO_DISK_FAULTS = "cut,oneway,delay,reset,stall,pause,kill"
 # Installing these would start services.
-UNPACKED = ("go-dqlite", "libdqlite0", "libraft2", "postgresql-15")
+UNPACKED = """go-dqlite libdqlite0 libraft2 postgresql-15 libzookeeper-java libslf4j-java
+    libdropwizard-metrics-java libsnappy-java libcommons-io-java""".split()
 SHORT = "--trial", "10s", "--clients", 2
 OUT = ROOT / "out/servers"
 LOST = "a read misses an acknowledged write"
@@ -49,7 +50,9 @@ class AnyServer(unittest.TestCase):
         scratch.call(folder, "apt-get", "download", *UNPACKED)
         for package in folder.glob("*.deb"):
             scratch.call(folder, "dpkg-deb", "--extract", package, ".")
-        cls.path = f"{folder}/usr/bin:{folder}/usr/lib/postgresql/15/bin:"
+        os.environ["JAVA_LIBRARIES"] = f"{folder}/usr/share/java"
+        scratch.install_from_conda(folder / "conda", "consul=1.7.3", "seaweedfs=4.18")
+        cls.path = f"{folder}/conda/bin:{folder}/usr/bin:{folder}/usr/lib/postgresql/15/bin:"
 
     def expect(self, code, server, *arguments, path=""):
         out = OUT / pathlib.Path(server).stem
@@ -68,11 +71,24 @@ class AnyServer(unittest.TestCase):
             with self.subTest(name):
                 self.expect(0, name, "--seed", 1, "--runs", 10, "--repeat-every", 1, *SHORT)
 
+    def test_short_trials_of_larger_servers_serve_and_repeat(self):
+        trials = "--seed", 1, "--runs", 10, "--repeat-every", 1, "--trial", "4s", "--clients", 1
+        self.expect(0, "seaweedfs", *trials)
+        for name, error in (
+            ("zookeeper", "No snapshot found, but there are log entries"),
+            ("consul", "uuid string is wrong length"),
+        ):
+            with self.subTest(name):
+                output = self.expect(1, name, *trials, "--no-minimize")
+                self.assertIn("trials that ran twice with equal bytes: 10", output)
+                timelines = (OUT / name).glob("*/timeline.txt")
+                self.assertTrue(any(error in path.read_text() for path in timelines))
+
     def test_each_check_fails_on_erased_data_and_passes_without(self):
         for name in shipped_names():
             with self.subTest(name):
                 trial = "--seed", 1, "--runs", 1, "--clients", 1, "--trial", "4s"
-                output = self.expect(1, name, *trial, "--faults", "wipe")
+                output = self.expect(1, name, *trial, "--faults", "wipe", "--no-minimize")
                 self.assertIn("the history is not linearizable", output)
                 trace = json.loads((OUT / name / "1/trace.json").read_text())
                 harmless = OUT / name / "no-faults.json"

@@ -207,7 +207,8 @@ TIERS = {"nightly": {
                         "chaos tests with etcd's raftexample as members", 10,
                         output="out/chaos"),
     "servers": Part(once(MODULE, "ci.checks.any_server_test"),
-                    "ci/chaos --server on each description, on mutants and on known bugs",
+                    "ci/chaos --server on each description, on mutants and on known bugs; "
+                    "needs micromamba",
                     output="out/servers"),
     "stress": Part(stress, "repeat the node, transport and server tests under "
                            "ThreadSanitizer", 10),

@@ -44,11 +44,15 @@ def call(folder: pathlib.Path, *command: str | pathlib.Path,
     return done.stdout
 
 
-def install_bazel9(prefix: pathlib.Path) -> tuple[str | pathlib.Path, ...]:
-    """Installs conda-forge's Bazel 9, and returns its command."""
+def install_from_conda(prefix: pathlib.Path, *packages: str) -> None:
     conda = next(filter(shutil.which, CONDA_TOOLS), CONDA_TOOLS[0])
     call(prefix.parent, conda, "create", "--yes", "--prefix", prefix,
-         "--override-channels", "--channel", "conda-forge", "bazel=9.0.0")
+         "--override-channels", "--channel", "conda-forge", *packages)
+
+
+def install_bazel9(prefix: pathlib.Path) -> tuple[str | pathlib.Path, ...]:
+    """Installs conda-forge's Bazel 9, and returns its command."""
+    install_from_conda(prefix, "bazel=9.0.0")
     return "env", f"JAVA_HOME={prefix}/lib/jvm", prefix / "bin/bazel"
 
 
