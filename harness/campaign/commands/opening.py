@@ -75,7 +75,7 @@ def named_program(options: argparse.Namespace) -> str | None:
 def refuse_options_of_subjects(options: argparse.Namespace) -> None:
     for name in "reply_timeout", "minimize_for":
         if getattr(options, name, None):
-            raise Refused(f"--{name.replace('_', '-')} needs --subject")
+            raise Refused(f"--{name.replace('_', '-')} needs --subject" + " or --server" * (name == "minimize_for"))
 
 
 def separate_machines(path: pathlib.Path, program: Program, say: Say) -> None:

@@ -44,7 +44,7 @@ class Fell:
     evidence: str
     times: int = 1
     replays: bool = True
-    exhibit: pathlib.Path = None  # A trace, or an input of a target.
+    exhibit: pathlib.Path | None = None  # A trace, or an input of a target.
     black_box: bool = False  # Of a subject: its users would notice.
     story: str = None        # If minimization cannot explain it.
     took: int = 0            # Actions of its slice until then. 0: all of them.

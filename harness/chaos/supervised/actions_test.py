@@ -44,6 +44,8 @@ class ActionsTest(testing.ServerCase):
         self.replay(0, with_action(body.format("client.expect_exit(1)")), faults=[action("act")])
         output = self.replay(1, with_action(body.format("pass")), faults=[action("act")])
         self.assertIn("node 1 exited with code 1", output)
+        crashes = body.format("client.expect_exit(1)").replace("'false'", "['sh', '-c', 'kill -SEGV $$']")
+        self.assertIn("exited with signal 11", self.replay(1, with_action(crashes), faults=[action("act")]))
 
     def test_each_action_of_kv_server_completes(self):
         names = "backup", "damage", "new_disk", "replace", "transfer"

@@ -6,7 +6,12 @@ import pathlib
 import re
 from collections.abc import Iterable, Iterator
 
-from harness.chaos.supervised.outcome import Call, Outcome, printable, without_numbers
+from harness.chaos.supervised.outcome import (
+    Call,
+    Outcome,
+    printable,
+    without_numbers,
+)
 from harness.chaos.supervised.supervisor import SECOND, Event
 
 LINES_PER_NODE = 4  # In the summary: the last ones, and as many errors.

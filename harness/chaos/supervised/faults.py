@@ -176,7 +176,7 @@ FAULTS = {
         "send SIGTERM to some or all members, and restart those that exit",
         "send SIGTERM to {}",
         strike=terminate,
-        **CRASH | {"stops": False, "allows_exit": True},
+        **dict(CRASH, stops=False, allows_exit=True),
     ),
     "kill": Kind("kill -9 some or all members", "kill {}", **CRASH),
     "power": power_cut("power", "power cut: kill -9 and lose unsynced data", "cut the power of {}"),

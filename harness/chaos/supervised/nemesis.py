@@ -63,7 +63,7 @@ class Nemesis:
 
     def accepts_exit(self, node: int, crashed: bool) -> bool:
         """Arranges the restart of a node that has exited, if a fault allows the exit."""
-        if node in self.leaving:
+        if node in self.leaving and not crashed:
             self.held.add(node)
         elif node not in (self.had_io_error if crashed else self.may_exit):
             return False
