@@ -198,7 +198,7 @@ FAULTS = {
         "flush", "fsyncs fail with EIO, and drop their data", "fail fsyncs of {}"
     ),
     "wipe": Kind(
-        "erase all members' data, which must fail the check (not a default)",
+        "erase all members' data, which must fail (not a default)",
         "erase the data of {}",
         default=False,
         hits_all=1,
