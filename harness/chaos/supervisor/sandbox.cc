@@ -24,6 +24,9 @@ namespace harness::supervisor {
 namespace {
 
 constexpr const char* kPreloaded = "/proc/random_device.so";
+// OPEN_TREE_CLONE and MOVE_MOUNT_F_EMPTY_PATH, which older C libraries lack.
+constexpr int kCloneTree = 1;
+constexpr int kMoveFromDescriptor = 4;
 int real_proc = -1;
 
 // A shared library with one function: libstdc++'s std::random_device, which
@@ -107,11 +110,11 @@ void MountFileSystems() {
           "make the file system read-only");
   real_proc = open("/proc", O_PATH | O_CLOEXEC);
   const Fd copy(
-      syscall(SYS_open_tree, AT_FDCWD, "/proc", OPEN_TREE_CLONE | O_CLOEXEC));
+      syscall(SYS_open_tree, AT_FDCWD, "/proc", kCloneTree | O_CLOEXEC));
   Mount("tmpfs", "/proc", "size=64m,mode=555");
   mkdir(kRealProc, 0555);
   Require(syscall(SYS_move_mount, copy.get(), "", AT_FDCWD, kRealProc,
-                  MOVE_MOUNT_F_EMPTY_PATH) == 0,
+                  kMoveFromDescriptor) == 0,
           "mount /proc");
   if (access("/sys", F_OK) == 0) Mount("tmpfs", "/sys", "size=1m,mode=555");
   mkfifo(kStandardOutput, 0600);
