@@ -86,7 +86,7 @@ for case in "plain", "linger", "unread":
     other.send(b"last")
     events(one)
     other.close()
-    events(one, select.POLLRDHUP)
+    print(events(one, select.POLLRDHUP))
     for _ in range(3):
         show(one.recv, 9)
     show(one.send, b"x")

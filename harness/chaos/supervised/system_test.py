@@ -167,11 +167,13 @@ socket.socket().setsockopt(socket.SOL_SOCKET, socket.SO_RCVLOWAT, 9)
 file = os.open("log", os.O_RDWR | os.O_CREAT)
 os.ftruncate(file, 20_000)
 poller, begin = select.epoll(), time.monotonic()
-while os.read(file, 1):
-    poller.poll(0)
+for offset in range(5_000):
+    os.read(file, 1), poller.poll(0)
+for offset in range(5_000):
+    os.pread(file, 1, offset), poller.poll(0)
 for _ in range(100_000):
     time.time()
-assert time.monotonic() - begin < 0.2
+assert time.monotonic() - begin < 0.1
 for polls in range(20_000):
     poller.poll(0)
 assert time.monotonic() - begin > 1

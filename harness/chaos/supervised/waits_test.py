@@ -95,6 +95,7 @@ show(os.read, file, 8)
     def test_alarms(self):
         self.compare("""
 def expire(*_):
+    setitimer(ITIMER_REAL, 0)
     raise OSError(errno.ETIME, "")
 signal(SIGALRM, expire)
 print(alarm(999), alarm(0) > 900, alarm(0), getitimer(ITIMER_REAL))
@@ -107,10 +108,11 @@ sigtimedwait([SIGALRM], 0)
 pthread_sigmask(SIG_UNBLOCK, [SIGALRM])
 child = os.fork() or time.sleep(999)
 for wait in lambda: time.sleep(999), lambda: os.read(os.pipe()[0], 1), os.wait:
-    lasts(0.05, lambda: setitimer(ITIMER_REAL, 0.05) and wait())
+    lasts(0.05, lambda: setitimer(ITIMER_REAL, 0.05, 1) and wait())
 os.kill(child, SIGKILL)
 if os.wait() and os.fork() == 0:
-    setitimer(ITIMER_REAL, 0.5)
+    signal(SIGALRM, SIG_DFL)
+    setitimer(ITIMER_REAL, 0.05)
     os.execlp("sleep", "sleep", "999")
 print(os.wait()[1])
 """)

@@ -25,8 +25,9 @@ FutexKey KeyOfFutex(const Thread& thread, uint64_t address) {
       std::string range, modes, offset, device, inode;
       std::istringstream(line) >> range >> modes >> offset >> device >> inode;
       if (!modes.ends_with('s')) break;
-      return {device + " " + inode, address - std::stoull(range, nullptr, 16) +
-                                        std::stoull(offset, nullptr, 16)};
+      return {device.append(" ").append(inode),
+              address - std::stoull(range, nullptr, 16) +
+                  std::stoull(offset, nullptr, 16)};
     }
   }
   return {std::to_string(thread.pid()), address};

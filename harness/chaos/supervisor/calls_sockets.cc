@@ -24,6 +24,10 @@ struct SocketArgument {
 SocketArgument SocketOf(World& world, const Thread& thread) {
   Fd file = thread.Borrow(thread.Int(0));
   Socket* const socket = world.sockets.Find(SocketInode(file));
+  if (socket != nullptr) {
+    socket->pid = thread.pid();
+    socket->fd = thread.Int(0);
+  }
   return {std::move(file), socket};
 }
 
@@ -167,8 +171,10 @@ Next Accept(World& world, Thread& thread, PendingCall& call) {
   if (fd >= 0) {
     const Fd accepted = thread.Borrow(fd);
     CopyTimeouts(file, accepted);
-    WriteEndpoint(thread, thread.Argument(1), thread.Argument(2),
-                  world.network.Accepted(accepted).peer);
+    Socket& socket = world.network.Accepted(accepted);
+    socket.pid = thread.pid();
+    socket.fd = fd;
+    WriteEndpoint(thread, thread.Argument(1), thread.Argument(2), socket.peer);
   }
   return Next::kResume;
 }
@@ -284,7 +290,7 @@ void WriteEndpoint(const Thread& thread, uint64_t at, uint64_t size_at,
 }
 
 int TakeError(Socket& socket, const Fd& file) {
-  // After a failed connect, the Unix socket has an error too.
+  // The Unix socket has an error too.
   int error = 0;
   socklen_t size = sizeof error;
   getsockopt(file.get(), SOL_SOCKET, SO_ERROR, &error, &size);

@@ -120,6 +120,11 @@ Next Read(World& world, Thread& thread, PendingCall& call) {
   return AwaitFile(world, thread, call, file, POLLIN).value_or(Next::kResume);
 }
 
+Next ReadAtOffset(World& world, Thread& thread, PendingCall& /*call*/) {
+  NoteWork(world, thread, true);
+  return Next::kResume;
+}
+
 // The kernel would block until it has written everything, so we write instead.
 Next WriteInSteps(World& world, Thread& thread, PendingCall& call,
                   const Fd& file) {
@@ -184,10 +189,19 @@ Next Write(World& world, Thread& thread, PendingCall& call) {
 }  // namespace
 
 CallTable TransferCalls() {
-  return {{SYS_read, Read},     {SYS_readv, Read},    {SYS_recvfrom, Read},
-          {SYS_recvmsg, Read},  {SYS_recvmmsg, Read}, {SYS_write, Write},
-          {SYS_writev, Write},  {SYS_sendto, Write},  {SYS_sendmsg, Write},
-          {SYS_sendmmsg, Write}};
+  return {{SYS_read, Read},
+          {SYS_readv, Read},
+          {SYS_recvfrom, Read},
+          {SYS_recvmsg, Read},
+          {SYS_recvmmsg, Read},
+          {SYS_write, Write},
+          {SYS_writev, Write},
+          {SYS_sendto, Write},
+          {SYS_sendmsg, Write},
+          {SYS_sendmmsg, Write},
+          {SYS_pread64, ReadAtOffset},
+          {SYS_preadv, ReadAtOffset},
+          {SYS_preadv2, ReadAtOffset}};
 }
 
 }  // namespace harness::supervisor

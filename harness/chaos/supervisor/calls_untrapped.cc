@@ -22,8 +22,7 @@ std::vector<long> HarmlessCalls() {
       SYS_epoll_create, SYS_epoll_create1, SYS_epoll_ctl, SYS_inotify_init,
       SYS_inotify_init1, SYS_inotify_add_watch, SYS_inotify_rm_watch,
       // Files. None of these makes data durable.
-      SYS_lseek, SYS_pread64, SYS_preadv, SYS_preadv2, SYS_readahead,
-      SYS_fadvise64, SYS_sync_file_range, SYS_truncate, SYS_ftruncate,
+      SYS_lseek, SYS_readahead, SYS_fadvise64, SYS_sync_file_range, SYS_truncate, SYS_ftruncate,
       SYS_access, SYS_faccessat, SYS_faccessat2, SYS_getdents, SYS_getdents64,
       SYS_getcwd, SYS_chdir, SYS_fchdir, SYS_readlink, SYS_readlinkat,
       SYS_statfs, SYS_fstatfs, SYS_mkdir, SYS_mkdirat, SYS_rmdir, SYS_mknod,

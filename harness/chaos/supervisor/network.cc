@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <sys/un.h>
 
 #include <algorithm>
@@ -37,6 +38,15 @@ Nanos UserTimeout(const Socket* socket) {
 bool ResetsOnClose(const Socket& socket) {
   const auto found = socket.options.find({SOL_SOCKET, SO_LINGER});
   return found != socket.options.end() && found->second == 1;
+}
+
+// A Unix socket shows POLLERR once its peer has closed with unread data.
+void PrepareError(const Socket& socket) {
+  const Fd process(syscall(SYS_pidfd_open, socket.pid, 0));
+  const Fd file(syscall(SYS_pidfd_getfd, process.get(), socket.fd, 0));
+  if (file.valid() && SocketInode(file) == socket.inode) {
+    send(file.get(), "", 1, MSG_DONTWAIT);
+  }
 }
 
 }  // namespace
@@ -403,6 +413,7 @@ void Network::Abandon(int id, int side, int error) {
     Socket& socket = *end.socket;
     socket.peer = {};
     socket.error = end.received_finish ? 0 : error;
+    if (socket.error != 0) PrepareError(socket);
     if (socket.state == Socket::kConnecting) {
       socket.state = Socket::kFailed;
       if (error == ECONNRESET) socket.error = ECONNREFUSED;

@@ -85,7 +85,7 @@ struct Machine {
   bool reports_sync = false;  // The driver waits for the next fsync.
   // These count since all its threads last waited.
   uint64_t busy_calls = 0;
-  uint64_t polls = 0;           // Also since its last transfer of data.
+  uint64_t polls = 0;           // Also since its last data or event.
   uint64_t clock_readings = 0;  // Also since its last transfer on a file.
   std::list<Timer> timers;
   std::list<SignalFile> signal_files;

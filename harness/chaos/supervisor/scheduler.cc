@@ -144,8 +144,11 @@ void Step(World& world, Machine& machine, Thread& thread, Random& random) {
 std::vector<Thread*> ReadyThreads(World& world, Machine& machine, bool polls) {
   std::vector<Thread*> ready;
   for (auto& [tid, thread] : machine.threads) {
-    thread.ready = thread.ready || thread.wake_at <= world.clock.now() ||
-                   (polls && thread.call && AnyReady(*thread.call));
+    thread.ready |= thread.wake_at <= world.clock.now();
+    if (!thread.ready && polls && thread.call && AnyReady(*thread.call)) {
+      thread.ready = true;
+      NoteWork(world, thread, false);  // It has waited for a real event.
+    }
     if (thread.ready) ready.push_back(&thread);
   }
   return ready;

@@ -44,6 +44,9 @@ struct Socket {
 
   std::string name;  // Of the Unix socket that the program has instead.
   int machine = 0;
+  int pid = 0;  // With `fd`, where the program last had it.
+  int fd = 0;
+  ino_t inode = 0;
   int type = 0;  // SOCK_STREAM or SOCK_DGRAM.
   State state = kNew;
   Endpoint local;
@@ -63,7 +66,9 @@ class Sockets {
  public:
   // A socket lives as long as the trial.
   Socket& Add(int machine, int type);
-  void Attach(ino_t inode, Socket& socket) { by_inode_[inode] = &socket; }
+  void Attach(ino_t inode, Socket& socket) {
+    by_inode_[socket.inode = inode] = &socket;
+  }
   Socket* Find(ino_t inode);  // Null unless it is an internet socket.
 
   // `file` is our copy of the socket. Both return 0 or a negative errno.
