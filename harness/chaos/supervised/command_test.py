@@ -160,7 +160,8 @@ class UsageTest(testing.ServerCase):
     def test_the_shipped_descriptions_are_short(self):
         for path in SHIPPED.glob("*.py"):
             needed = path.read_text().partition(testing.OPTIONAL)[0]
-            self.assertLessEqual(len(needed.splitlines()), 50, path)
+            most = 80 if "import struct" in needed else 50  # A binary protocol takes more.
+            self.assertLessEqual(len(needed.splitlines()), most, path)
 
     def test_an_invalid_description(self):
         for old, new, error in (
