@@ -165,12 +165,14 @@ socket.socket().setsockopt(socket.SOL_SOCKET, socket.SO_RCVLOWAT, 9)
     def test_work_takes_little_time_and_a_busy_poll_much(self):
         self.supervised("""
 file = os.open("log", os.O_RDWR | os.O_CREAT)
-os.ftruncate(file, 20_000)
+os.ftruncate(file, 5_000)
 poller, begin = select.epoll(), time.monotonic()
 for offset in range(5_000):
     os.read(file, 1), poller.poll(0)
 for offset in range(5_000):
     os.pread(file, 1, offset), poller.poll(0)
+for _ in range(10_000):
+    os.read(file, 1)  # At its end.
 for _ in range(100_000):
     time.time()
 assert time.monotonic() - begin < 0.1

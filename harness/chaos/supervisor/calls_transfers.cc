@@ -85,8 +85,11 @@ Next Read(World& world, Thread& thread, PendingCall& call) {
   struct stat info{};
   if (fstat(file.get(), &info) != 0) return Next::kResume;
   const bool has_data = HasData(file, info);
-  has_data ? NoteWork(world, thread, S_ISREG(info.st_mode))
-           : NotePoll(world, thread, call);
+  if (has_data) {
+    NoteWork(world, thread, S_ISREG(info.st_mode));
+  } else if (!S_ISREG(info.st_mode)) {
+    NotePoll(world, thread, call);
+  }
   const bool plain =
       thread.number() == SYS_read || thread.number() == SYS_readv;
   if (S_ISREG(info.st_mode) || (plain && BufferSize(thread) == 0)) {
