@@ -53,6 +53,12 @@ class ActionsTest(testing.ServerCase):
         output = self.replay(0, WHOLE_KV_SERVER, members=3, seconds=30, faults=faults, operations=[WRITE])
         self.assertIn(f"faults that took effect: {', '.join(names)}\n", output)
 
+    def test_damage_waits_until_a_promotion_survives_a_power_cut(self):
+        steps = action("transfer", 2, 0.1), action("replace", 1, 0.2), action("damage", 2, 0.3)
+        power_cut = action("power", at=1) | {"nodes": [1, 2, 3]}
+        output = self.replay(0, WHOLE_KV_SERVER, members=3, seconds=4, faults=[*steps, power_cut])
+        self.assertRegex(output, r"(?s)operator stops node 2.*cut the power.*damage is complete")
+
     def test_the_checks_of_kv_server_can_fail(self):
         for name, old, new, failure in (
             ("new_disk", "rm -r", "ls", "a member with an empty directory has a leader"),
