@@ -3,6 +3,7 @@
 import shlex
 
 from harness.campaign import wording, work
+from harness.campaign.report import glossary
 from harness.campaign.report.overview import history_of
 from harness.campaign.report.page_left import left
 from harness.campaign.report.scope import omissions, replay_of, scope
@@ -12,15 +13,15 @@ from harness.support.page_parts import CSS, badge, folded, table, text
 SHOWN = 60  # Campaigns, the last ones.
 
 
-def fall(view, row):
-    """What is known of one, open if somebody must look at it."""
-    yield f'<details{" open" if row["red"] else ""} id="{text(row["name"])}">'
+def fall(view, row, is_open):
+    """What is known of one. A link to its content opens it."""
+    yield f'<details{" open" * is_open} id="{text(row["name"])}">'
     state = badge(row["state"], wording.STATES[row["state"]])
     outside = ("" if row["inside_atlas"]
                else f" {badge('outside', wording.OUTSIDE)}")
     level = f" {badge('outside', wording.BLACK_BOX)}" * row["black_box"]
     yield (f"<summary>{state}{level}{outside} {text(row['name' if row['red'] else 'headline'])}"
-           "</summary><div>")
+           f'</summary><div id="{text(row["name"])}-steps">')
     yield f"<pre>{text(row['account'])}</pre>"
     where, command = replay_of(view, row)
     yield f"<p>{text(where)}</p><pre>{text(command)}</pre>"
@@ -34,29 +35,40 @@ def fall(view, row):
     yield "</div></details>"
 
 
+def contents(rows):
+    yield '<ol class="contents">'
+    for row in rows:
+        yield (f'<li><a href="#{text(row["name"])}-steps">{text(row["headline"])}</a> <span class="faint">'
+               f'Seen {wording.count(row["times"], "time")}, first by {text(row["engine"])}.</span></li>')
+    yield "</ol>"
+
+
 def falls(view, title, red):
+    """A single violation that fails the campaign is open. Several get a list."""
     if rows := [row for row in view["falls"] if row["red"] == red]:
         yield f"<h2>{title}</h2>"
+    if red and len(rows) > 1:
+        yield from contents(rows)
     for row in rows:
-        yield from fall(view, row)
+        yield from fall(view, row, is_open=red and len(rows) == 1)
 
 
-def engines(rows):
-    if not rows:
+def engines(view):
+    if not (rows := view["engines"]):
         return
     yield "<h2>Engines</h2>"
-    yield ('<p class="faint">An engine is a fault strategy of the simulator, a '
-           "fuzzer or the model checker. Engines that find new coverage get "
-           "more of the time. An action is one simulated event, such as a message "
-           "delivery, a clock tick, a client request or a crash.</p>")
+    yield '<p class="faint">An engine is one way to search for violations. Each has a fixed share of the time.</p>'
     yield from table(
         "Engines", ("Engine", "Seconds#", "Runs#", "Actions#", "Actions/s#",
-                    "New features#", "Corpus replays#", "Edges#", "Violations#"),
+                    "New features#", "Corpus replays#", "Edges#"),
         ((name, work.seconds_text(row["seconds"]), row["runs"], short(row["actions"]),
           work.rate(row["actions"], row["seconds"]), row["new"],
-          row["replays"] or "", row["edges"] or "", row["falls"])
+          row["replays"] or "", row["edges"] or "")
          for name, row in sorted(
               rows.items(), key=lambda item: -item[1]["new"])))
+    yield from facts([*glossary.COLUMNS.items(), *glossary.of_engines(rows)])
+    if idle := view["engines_not_run"]:
+        yield from folded("The engines that did not run", facts(glossary.of_engines(idle)))
 
 
 def campaigns(view):
@@ -91,7 +103,9 @@ def facts(rows, style="facts"):
     if rows:
         yield f'<dl class="{style}">'
         for label, value in rows:
-            yield f"<div><dt>{text(label)}</dt><dd>{text(value)}</dd></div>"
+            note = glossary.of_list(label)
+            yield (f"<div><dt>{text(label)}</dt><dd>{text(value)}"
+                   + f'<br><span class="faint">{text(note)}</span>' * bool(note) + "</dd></div>")
         yield "</dl>"
 
 
@@ -108,7 +122,7 @@ def tested(view):
 def details(view):
     if view["server"]:
         return []
-    parts = [*engines(view["engines"]), *left(view)]
+    parts = [*engines(view), *left(view)]
     if not view["user_code"]:
         return parts
     return folded(wording.SIMULATOR_DETAILS, [*facts(omissions(view, of_library=True)), *parts])

@@ -13,25 +13,31 @@ from harness.campaign.engines import targets
 from harness.campaign.program import Program
 from harness.campaign.store import Refused
 from harness.support.installation import HAS_CHECKOUT
+from harness.support.paths import ROOT
 
 
-def replay_command(store, row, folder):
-    """For the current directory. None if there is none."""
-    path, here = folder.resolve() / row["file"], pathlib.Path.cwd()
+def program_anywhere(store):
+    """How a shell calls the store's program, in any directory."""
+    program = store.program or called.RAFTPROOF
+    return os.path.abspath(program if store.program else ROOT / program) if "/" in program else program
+
+
+def replay_command(store, row):
+    """For the report's folder, or a copy of it. None if there is none."""
+    file = shlex.quote(row["file"])
     if row["kind"] != "schedule":
         engine = targets.replayer_of(store.falls()[row["name"]])
-        label = HAS_CHECKOUT and here.is_relative_to(ROOT) and targets.targets().get(
-            targets.target_of(engine))
-        if not label:
+        if not (label := HAS_CHECKOUT and targets.targets().get(targets.target_of(engine))):
             return None
-        file = shlex.quote(os.path.relpath(path))
-        return f'bazel run {targets.config_of(engine)} {label} -- "$PWD"/{file}'
-    file = shlex.quote(str(path.relative_to(here) if path.is_relative_to(here) else path))
+        return f'env -C {shlex.quote(str(ROOT))} bazel run {targets.config_of(engine)} {label} -- "$PWD"/{file}'
+    # The command of a subject or a server may have relative paths.
+    in_folder = f"env -C {shlex.quote(os.getcwd())}"
     if store.has_server():
-        return f"{called.from_here(called.CHAOS)} {store.subject_option()} --replay {file}"
-    subject = f" {store.subject_option()}" if store.subject() else ""
-    program = shlex.quote(store.program) if store.program else called.from_here(called.RAFTPROOF)
-    return f"{program} replay {file}{subject}"
+        return f'{in_folder} {called.from_here(called.CHAOS)} {store.subject_option()} --replay "$PWD"/{file}'
+    program = shlex.quote(program_anywhere(store))
+    if store.subject():
+        return f'{in_folder} {program} replay "$PWD"/{file} {store.subject_option()}'
+    return f"{program} replay {file}"
 
 
 def add_pages(store, rows, folder, program, say):
@@ -43,7 +49,7 @@ def add_pages(store, rows, folder, program, say):
         path = store.path / row["exhibit"]
         row["file"] = f"{row['name']}{path.suffix or '.input'}"
         shutil.copyfile(path, folder / row["file"])
-        row["replay"] = replay_command(store, row, folder)
+        row["replay"] = replay_command(store, row)
     schedules = [row for row in shown if row["kind"] == "schedule"]
     if not schedules:
         return
@@ -60,9 +66,10 @@ def add_pages(store, rows, folder, program, say):
     except (Refused, OSError) as refused:
         say(f"cannot write the trace pages: {refused}")
         return
-    raftproof.called = store.program or raftproof.called
+    raftproof.called = program_anywhere(store)
+    here = pathlib.Path.cwd() if store.subject() else folder.resolve()
     for row in schedules:
         page = folder / f"{row['name']}{raftproof.page_suffix}"
-        raftproof.run("view", folder / row["file"], "--html", page,
+        raftproof.run("view", os.path.relpath(folder.resolve() / row["file"], here), "--html", page.resolve(), cwd=here,
                       stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         row["page"] = page.name if page.exists() else None

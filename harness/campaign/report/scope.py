@@ -22,7 +22,9 @@ def wall_seconds(campaigns: list[dict[str, Any]]) -> int:
 
 def replay_of(view: dict[str, Any], row: dict[str, Any]) -> tuple[str, str]:
     """The one command for a violation, after the words that introduce it."""
-    return f"To replay it, run this in {view['folder']}:", row["replay"] or row["see"]
+    if row["replay"]:
+        return "To replay it, run this in the folder of this report:", row["replay"]
+    return f"To replay it, run this in {view['folder']}:", row["see"]
 
 
 def omissions(view: dict[str, Any], of_library: bool) -> list[tuple[str, str]]:

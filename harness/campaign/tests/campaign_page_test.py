@@ -73,10 +73,29 @@ def check_keys(browser):
             "const at = document.activeElement;"
             "return [at.tagName, at.className, !!at.parentElement.open]")
 
-    assert press(Keys.TAB) == ["SUMMARY", "", True]
+    assert [press(Keys.TAB)[0] for _ in range(2)] == ["A", "A"]
+    assert press(Keys.TAB) == ["SUMMARY", "", False]
+    assert press(Keys.ENTER) == ["SUMMARY", "", True]
     assert press(Keys.ENTER) == ["SUMMARY", "", False]
     reached = [press(Keys.TAB)[1] for _ in range(20)]
     assert reached.count("wide") >= 3, reached  # Tables, to be scrolled.
+
+
+def check_contents(browser):
+    """The list names each violation, and its links open them."""
+    for width in (1280, 390):
+        browser.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", dict(
+            width=width, height=900, deviceScaleFactor=1, mobile=False))
+        browser.get(browser.current_url.partition("#")[0])
+        links = browser.find_elements("css selector", ".contents a")
+        assert len(links) == 2 and links[0].text.startswith("log_matching")
+        links[0].click()
+        opened = browser.execute_script(
+            "return [...document.querySelectorAll('details[id]')].map("
+            "one => one.open)")
+        assert opened == [True, False], opened
+        terms = {one.text for one in browser.find_elements("tag name", "dt")}
+        assert {"pct", "Edges", "Corpus replays"} <= terms, terms
 
 
 def main():
@@ -92,6 +111,7 @@ def main():
             check_sizes(browser)
             check_colours(browser)
             check_keys(browser)
+            check_contents(browser)
             complaints = browser.get_log("browser")
             assert not complaints, complaints
         finally:

@@ -13,7 +13,7 @@ from xml.etree import ElementTree
 
 from harness.campaign import (bisect, coverage, falls, migration, promote,
                               sightings)
-from harness.campaign.commands import opening, trace_command
+from harness.campaign.commands import opening, report_command, trace_command
 from harness.campaign.program import Program
 from harness.campaign.report import (estimate, junit, markdown, overview, page,
                                      sarif, tree, unseen)
@@ -87,6 +87,19 @@ def test_the_verdict_says_what_matters_most(folder):
     assert '"level": "note"' in sarif.sarif(old)
     green = view_of(folder / "green", could={})
     assert green["verdict"] == "green", green
+
+
+@with_folder
+def test_a_fuzz_input_gets_a_command_for_the_folder_of_the_report(folder):
+    store = Store(folder / "store", lambda _: None)
+    store.add_run(any_run("night"))
+    fall = falls.fall("wire_fuzz: crash", kind="input", inside_atlas=True)
+    fall["sightings"]["night"] = falls.sighting(1e9, "wire_fuzz", 7, BUILD, "", "")
+    store.add_fall(fall)
+    store.add_exhibit(falls.name_of("wire_fuzz: crash"), b"x", "", None)
+    row, = report_command.write_report(store, folder / "report", None, print)["falls"]
+    assert row["replay"].endswith(f':wire_fuzz -- "$PWD"/{row["file"]}'), row["replay"]
+    assert (folder / "report" / row["file"]).read_bytes() == b"x"
 
 
 @with_folder

@@ -8,6 +8,7 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -50,6 +51,10 @@ class OutputTest(unittest.TestCase):
         self.call(0, "report", *words)
         return {name: html.unescape((self.work / "store/report" / name).read_text())
                 for name in (*FORMATS, "report.json")}
+
+    def copy(self):
+        """The report's folder, as someone has downloaded it."""
+        return shutil.copytree(self.work / "store/report", self.work / "downloads/report", dirs_exist_ok=True)
 
     def shell(self, command, folder):
         return subprocess.run(command, shell=True, cwd=folder, text=True, check=False,
@@ -112,16 +117,16 @@ class OutputTest(unittest.TestCase):
                     self.assertLessEqual(text.count(row["evidence"]), 1)
                     self.assertLess(text.index(steps[-1]), text.index(cause))
                     self.assertNotIn("<details>", text[:text.index(cause)])
-                    command, = re.findall(r"(?:/\S*ci/campaign trace|'./my counter' replay) [^<\n]*", text)
-                    folder = re.search(r"run this in (.*?):", text.replace("\\_", "_"))
-                    self.assertIn(row["signature"], self.shell(command, folder[1] if folder else self.work))
+                    command, = re.findall(r"(?:/\S*ci/campaign trace|'[./][^'\n]*my counter' replay) [^<\n]*", text)
+                    is_of_report = "run this in the folder of this report:" in text
+                    self.assertIn(row["signature"], self.shell(command, self.copy() if is_of_report else self.work))
 
     def test_the_command_of_a_report_works_outside_the_checkout(self):
         self.search(1, f"--program={RAFTPROOF}", "--engines=swarm", "--set=reuse_ids=1",
                     "--until-violation", "--no-minimize")
         row, = json.loads(self.report(f"--program={RAFTPROOF}")["report.json"])["falls"]
-        for key in "replay", "see", "command":
-            self.assertIn(row["signature"].partition(":")[0], self.shell(row[key], self.work), key)
+        for key, folder in ("replay", self.copy()), ("see", self.work), ("command", self.work):
+            self.assertIn(row["signature"].partition(":")[0], self.shell(row[key], folder), key)
 
     def test_all_engines_of_a_state_machine_run_and_its_report_leads_with_its_own_counts(self):
         program = self.counter("goal")

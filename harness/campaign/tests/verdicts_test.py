@@ -307,7 +307,7 @@ exec "{self.build("none")}" "$@"
         self.assertIn(row["story"].strip(), html.unescape(opening))
         self.assertIn(row["replay"], opening)
         shutil.rmtree(self.store)
-        done = subprocess.run(row["replay"], shell=True, cwd=self.work, text=True,
+        done = subprocess.run(row["replay"], shell=True, cwd=self.work / "report", text=True,
                               capture_output=True, check=False)
         self.assertIn(row["signature"], done.stdout)
 
