@@ -111,6 +111,36 @@ std::string WhoWrote(const History& history, const PartReport& report,
   return text;
 }
 
+// Two reads of a list that only grows must agree up to the end of the shorter,
+// and a later one is not shorter.
+std::string WhereListsDiffer(const History& history, const PartReport& report) {
+  std::vector<uint32_t> reads;
+  for (const Witness& witness : report.finding.conflict) {
+    const uint32_t index = report.part[witness.position];
+    const Operation& operation = history.operations[index];
+    if (operation.verb != Verb::kRead) continue;
+    if (operation.result != kNil && !Values::IsList(operation.result)) return "";
+    reads.push_back(index);
+  }
+  if (reads.size() != 2) return "";
+  std::ranges::sort(reads, {}, [&](uint32_t index) {
+    return history.operations[index].returned_at;
+  });
+  const Values& values = history.values;
+  const auto earlier = values.Elements(history.operations[reads[0]].result);
+  const auto later = values.Elements(history.operations[reads[1]].result);
+  const auto [one, other] = std::ranges::mismatch(earlier, later);
+  if (one == earlier.end()) return "";
+  return fmt::format(
+      "  Element {} of the list is {} in #{}, but {} in #{}{}.\n",
+      1 + (one - earlier.begin()), values.Text(*one), history.IdOf(reads[0]),
+      other == later.end() ? "missing" : values.Text(*other),
+      history.IdOf(reads[1]),
+      other != later.end() && std::ranges::count(later, *one) == 0
+          ? fmt::format(", which lacks {}", values.Text(*one))
+          : "");
+}
+
 }  // namespace
 
 std::string Explain(const History& history, const Model& model,
@@ -151,6 +181,7 @@ std::string Explain(const History& history, const Model& model,
   if (finding.stands_alone && model.kind == Kind::kRegister) {
     text += WhoWrote(history, report, position_text);
   }
+  if (model.kind == Kind::kList) text += WhereListsDiffer(history, report);
   if (finding.order.size() > 1) {
     text += fmt::format("  Without #{}, a valid order is",
                         id(LastOf(history, report)));

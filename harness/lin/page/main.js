@@ -356,6 +356,8 @@ function toConflict() {
     showSelection();
     if (centreConflict()) return;
   }
+  // Its labels get shorter, so that all of the conflict is in view.
+  show(0, Infinity);
 }
 
 // Returns whether all of the conflict is in view.
@@ -370,7 +372,14 @@ function centreConflict() {
   return room >= 2 * EVENT_GAP;
 }
 
-const toAll = () => show(0, Infinity);
+function toAll() {
+  if (byId('only').checked) {
+    byId('only').checked = false;
+    showSelection();
+  }
+  show(0, Infinity);
+}
+
 const toFullSize = () =>
     show((from + to - fullSpan()) / 2, (from + to + fullSpan()) / 2);
 const zoom = (factor, at) =>

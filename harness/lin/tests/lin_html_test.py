@@ -207,6 +207,24 @@ class LinHtmlTest(unittest.TestCase):
         self.assertIn("Value 3 was last written by #2",
                       self.text("#explanation"))
 
+    def test_a_lost_append_is_named_and_all_operations_can_be_shown(self):
+        page = self.page_of(pathlib.Path("corpus/histories/append-lost.edn"), 1)
+        self.addCleanup(self.browser.execute_cdp_cmd,
+                        "Emulation.clearDeviceMetricsOverride", {})
+        for width in (1280, 390):
+            self.browser.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {
+                "width": width, "height": 800, "deviceScaleFactor": 1,
+                "mobile": False})
+            self.open(page)
+            self.settle()
+            self.assertIn('in #59, which lacks "x 2 52 y"',
+                          self.text("#explanation"))
+            self.assertEqual(self.browser.execute_script(
+                "return drawnBars.filter(bar => bar.op.bad).length"), 2)
+            self.browser.find_element("id", "to-all").click()
+            self.settle()
+            self.assertEqual(int(self.data("drawn")), 60)
+
     def test_a_history_without_operations_is_undecided(self):
         self.open(self.page_of(SHORT.with_name("empty.jsonl"), 3))
         self.assertEqual(self.text("#verdict"), "undecided")
