@@ -15,12 +15,14 @@ article { max-width: 1000px; margin: auto; padding: 16px; overflow-wrap: anywher
 article h2 { margin: 20px 0 4px; }
 article pre { white-space: pre-wrap; font: 13px/1.5 var(--mono); }
 article li { font: 13px/1.7 var(--mono); }
-.plot { width: 100%; font: 13px var(--sans); }
+.scrolls { overflow-x: auto; }
+.plot { width: 100%; min-width: 850px; font: 13px var(--sans); }
 .plot text { fill: var(--faint); }
 .plot path { fill: none; stroke-width: 2; }
 .request { margin: 6px 0; font: 13px/1.5 var(--mono); }
 .request div { height: 6px; border-radius: 3px; }
-.verdict { padding: 10px; background: var(--raised); border: 1px solid var(--bad); }
+.verdict { padding: 10px; background: var(--raised); border: 1px solid var(--line); }
+.verdict.bad { border-color: var(--bad); }
 )";
 
 }  // namespace
@@ -65,10 +67,11 @@ std::string ArticlePage(const Frames& frames, std::string_view body) {
       "<!doctype html>\n<html lang='en'><meta charset='utf-8'><meta "
       "name='viewport' content='width=device-width'><title>{0}</title>"
       "<style>{1}{2}</style><article><h1>{0}</h1><p>{3}</p>"
-      "<p class='verdict'>{4}</p>{5}<pre>{6}</pre></article></html>\n",
+      "<p class='verdict{7}'>{4}</p>{5}<pre>{6}</pre></article></html>\n",
       AsHtmlText(frames.title), PagePart("css"), kArticleStyle,
       AsHtmlText(frames.setup), AsHtmlText(VerdictSentence(frames)), body,
-      AsHtmlText(frames.replay));
+      AsHtmlText(frames.replay),
+      frames.violation && !frames.violation->stored ? " bad" : "");
 }
 
 }  // namespace harness

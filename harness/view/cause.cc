@@ -68,6 +68,30 @@ const ShownMessage* FindMessage(const ShownViolation& violation,
   return found;
 }
 
+// A leader's belief about a follower goes back to the first acknowledgement of
+// that index in its term.
+std::string MarkAcknowledgement(const invariants::MessageAtFault& named,
+                                Frames& frames) {
+  const ShownMessage* first = nullptr;
+  for (const ShownMessage& one : frames.messages) {
+    if (one.from == named.from && one.to == named.to &&
+        one.type == named.type && one.term == named.term &&
+        one.index == named.index && !one.reject &&
+        one.fate == Fate::kDelivered &&
+        (first == nullptr || one.ended < first->ended)) {
+      first = &one;
+    }
+  }
+  if (first == nullptr) return "";
+  ShownStep& step = frames.steps[first->ended];
+  step.mark = "source of the belief";
+  return fmt::format(
+      "The belief comes from node {}'s {}, sent at step {} and received at "
+      "step {}.",
+      first->from, Phrase(*first, frames), NumberOf(frames.steps[first->sent]),
+      NumberOf(step));
+}
+
 std::string MarkMessage(const ShownViolation& violation, Frames& frames) {
   const invariants::MessageAtFault& named = violation.what.message;
   const ShownMessage* message = FindMessage(violation, frames);
@@ -97,6 +121,10 @@ std::string MarkMessage(const ShownViolation& violation, Frames& frames) {
 void MarkCause(const Record& record, Frames& frames) {
   if (!frames.violation) return;
   ShownViolation& violation = *frames.violation;
+  if (violation.what.invariant == "match_is_durable") {
+    violation.cause = MarkAcknowledgement(violation.what.message, frames);
+    return;
+  }
   violation.cause = MarkCall(violation.what, record, frames);
   if (violation.cause.empty() && violation.what.invariant != "linearizability")
     violation.cause = MarkMessage(violation, frames);

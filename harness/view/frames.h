@@ -46,6 +46,7 @@ struct ShownNode {
   uint64_t loses_below = 0;
   size_t unsure = 0;  // And how many sectors and names it may lose.
   std::vector<size_t> log;  // Positions in Frames::entries, oldest first.
+  std::vector<size_t> durable_log;  // The same, while it is down.
   std::vector<uint64_t> list;  // Of a subject: the applied commands.
   bool awaits_sync = false;    // A subject holds back effects until an fsync.
   bool has_input = false;      // The loop of a raft::Node has queued work.

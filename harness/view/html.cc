@@ -16,7 +16,7 @@ using nlohmann::json;
 
 json ToJson(const ShownNode& node) {
   const invariants::NodeView& view = node.view;
-  if (!view.up) return {{"up", false}, {"log", json::array()}};
+  if (!view.up) return {{"up", false}, {"log", node.durable_log}};
   return {{"up", true},
           {"role", RoleWord(node)},
           {"term", view.term},

@@ -101,6 +101,15 @@ std::string DescribeOutcome(const kv::Command& command,
   return fmt::format("ok, the value was {}", value);
 }
 
+std::optional<size_t> ShownEntries::Find(raft::EntryId id) const {
+  const auto found = positions_.lower_bound({id.index, id.term, {}, ""});
+  if (found == positions_.end() || pool_[found->second].index != id.index ||
+      pool_[found->second].term != id.term) {
+    return std::nullopt;
+  }
+  return found->second;
+}
+
 size_t ShownEntries::PositionOf(const raft::Entry& entry) {
   Key key(entry.index, entry.term, entry.type, entry.data.view());
   const auto [place, is_new] =

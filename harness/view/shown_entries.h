@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -29,6 +30,8 @@ class ShownEntries {
 
   // Returns the position of the entry in the pool; equal entries have one.
   size_t PositionOf(const raft::Entry& entry);
+  // The position of an entry that is already in the pool.
+  std::optional<size_t> Find(raft::EntryId id) const;
 
  private:
   using Key = std::tuple<raft::Index, raft::Term, raft::EntryType, std::string>;

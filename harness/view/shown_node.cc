@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <string>
+#include <vector>
 
 #include "harness/action/host.h"
 #include "harness/action/host_parts.h"
@@ -42,6 +43,22 @@ MemberKind KindOf(raft::NodeId id, const raft::Configuration& members) {
   return votes ? MemberKind::kVoter : MemberKind::kNonMember;
 }
 
+// Each durable entry was in the node's log before, and so is in the pool.
+std::vector<size_t> DurableLog(const DrivenMember& member,
+                               const ShownEntries& entries) {
+  const invariants::DurableView durable = member.Durable();
+  std::vector<size_t> log;
+  for (raft::Index index = durable.last_index;
+       index > durable.snapshot_index && log.size() < kShownEntries; --index) {
+    const auto position = entries.Find(
+        {.term = member.DurableTermAt(index).value_or(0), .index = index});
+    if (!position) break;
+    log.push_back(*position);
+  }
+  std::ranges::reverse(log);
+  return log;
+}
+
 }  // namespace
 
 ShownNode ShowNode(const World& world, raft::NodeId id, ShownEntries& entries) {
@@ -57,7 +74,11 @@ ShownNode ShowNode(const World& world, raft::NodeId id, ShownEntries& entries) {
     node.awaits_sync = AwaitsSync(world, id);
     node.has_input = member.CanTake();
   }
-  if (!member.up()) return node;
+  if (!member.up()) {
+    if (world.can(Capability::kLibrary))
+      node.durable_log = DurableLog(world.driven(id), entries);
+    return node;
+  }
   node.configuration = DescribeMembers(member.configuration());
   node.kind = KindOf(id, member.configuration());
   const raft::Index end = node.view.last_index + 1;

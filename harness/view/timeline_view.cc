@@ -97,8 +97,8 @@ class TimelinePlot {
     for (size_t i = 0; i < samples_.size(); ++i) svg += Line(i + 1);
     for (const Timeline::Event& event : events_) svg += Mark(event);
     return fmt::format(
-        "<h2>{0}</h2><svg class='plot' role='img' aria-label='{0}' viewBox='0 "
-        "0 1000 280'>{1}</svg>\n",
+        "<h2>{0}</h2><div class='scrolls' tabindex='0'><svg class='plot' "
+        "role='img' aria-label='{0}' viewBox='0 0 1000 280'>{1}</svg></div>\n",
         title, svg);
   }
 

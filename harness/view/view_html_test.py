@@ -127,7 +127,8 @@ class ViewTest(page_case.PageCase):
         trace, = folder.glob("*.min.textproto")
         invariant = trace.name.rsplit("-", 1)[0]
         told = view(trace, "--story").stdout.splitlines()
-        *steps, fall, note = told
+        *steps, fall, cause, note = told
+        self.assertIn("acknowledgement up to entry", cause)
         self.assertTrue(fall.startswith(f"Violation of {invariant}: "), fall)
         self.assertIn("is wiped", steps[-1])
         self.open(self.written(trace))
@@ -139,7 +140,7 @@ class ViewTest(page_case.PageCase):
         evidence = self.one("#evidence").text
         self.assertEqual(evidence.splitlines()[0], f"{invariant} violated")
         self.assertIn(fall.split(": ", 1)[1], evidence)
-        self.assertIn(f"step {len(steps) - 1}", self.one("#fall").text)
+        self.assertIn(f"steps {len(steps) - 1}–{len(steps)}", self.one("#fall").text)
         self.assertIn("outside the fault model. With reuse_ids=on", note)
         self.assertEqual(self.one("#outside").text, note)
 

@@ -31,10 +31,11 @@ std::optional<Violation> AcknowledgedWritesSurvive(const Step& step,
   return Violation{
       "acknowledged_writes_survive",
       fmt::format("node {} leads term {} without entry {} of term {}, which "
-                  "was acknowledged to a client in term {}; its log has term "
-                  "{} at that index (0: no entry)",
+                  "was acknowledged to a client in term {}; its log has {} "
+                  "at that index",
                   step.node, step.after.term, write.index, write.term,
-                  write.answered_in, term.value_or(0)),
+                  write.answered_in,
+                  term ? fmt::format("term {}", *term) : "no entry"),
       "missing_on_leader"};
 }
 

@@ -22,10 +22,10 @@ std::optional<Violation> LeaderCompleteness(const Step& step,
   return Violation{
       "leader_completeness",
       fmt::format("node {} leads term {} without entry {} of term {}, which "
-                  "was committed in term {}; its log has term {} at that index "
-                  "(0: no entry)",
+                  "was committed in term {}; its log has {} at that index",
                   step.node, step.after.term, index, committed,
-                  ghost.committed[index].committed_in, term.value_or(0)),
+                  ghost.committed[index].committed_in,
+                  term ? fmt::format("term {}", *term) : "no entry"),
       "missing_entry"};
 }
 

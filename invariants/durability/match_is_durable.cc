@@ -25,7 +25,10 @@ std::optional<Violation> MatchIsDurable(const Step& step,
                     "to index {}, but that node's durable log ends at index {}",
                     step.node, step.after.term, peer.id, peer.match,
                     peer.durable.last_index),
-        "not_durable"};
+        "not_durable",
+        {},
+        {peer.id, step.node, raft::MessageType::kAppResp, step.after.term,
+         peer.match, /*is_trigger=*/true}};
   }
   return std::nullopt;
 }

@@ -191,6 +191,25 @@ std::string DescribeQuery(std::string_view bytes) {
   return "get " + question.text;
 }
 
+std::string DescribeResult(const ClientOperation& operation) {
+  const std::string_view result = operation.response.value_or("");
+  if (operation.is_query) {
+    if (kv::DecodeQuestion(operation.request).kind !=
+        kv::Question::Kind::kValue) {
+      return Excerpt(result);
+    }
+    const std::optional<std::string_view> value = kv::DecodeValue(result);
+    return value ? Excerpt(*value) : "no value";
+  }
+  if (result.empty()) return "no outcome";
+  if (kv::SessionRefusalIn(result)) return "a refusal of its session";
+  const kv::Outcome outcome = kv::DecodeOutcome(result);
+  if (outcome.stale) return "superseded by a later request";
+  if (outcome.ok) return outcome.found ? "ok, the key existed" : "ok";
+  return outcome.found ? "failed, the value is " + Excerpt(outcome.value.view())
+                       : "failed, there is no value";
+}
+
 }  // namespace
 
 std::vector<Workload> ServiceWorkloads() {
@@ -204,6 +223,7 @@ std::vector<Workload> ServiceWorkloads() {
       .query = DrawQuery,
       .describe = DescribeCommand,
       .describe_query = DescribeQuery,
+      .describe_result = DescribeResult,
       .retries = true,
       .name = "kv_server"};
   Workload eviction = sessions;

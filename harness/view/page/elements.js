@@ -8,11 +8,11 @@ function element(parent, kind, className, text) {
   return made;
 }
 
-function linkTo(parent, step) {
-  const link = element(parent, 'a', 'to', `step ${numberOf(step)}`);
+function linkTo(parent, step, text = `step ${numberOf(step)}`, index = null) {
+  const link = element(parent, 'a', 'to', text);
   link.href = `#${numberOf(step)}`;
   link.addEventListener('click', event => {
     event.preventDefault();
-    choose(step);
+    follow(step, index);
   });
 }

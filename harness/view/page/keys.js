@@ -19,6 +19,7 @@ const KEYS = {
   ' ': togglePlay,
   n: () => next(1),
   N: () => next(-1),
+  Enter: () => next(1),
   v: () => { if (frames.violation) choose(frames.violation.step); },
   '?': toggleLegend,
   Escape: () => showLegend(false),
@@ -33,6 +34,7 @@ function onKey(event) {
   }
   if (event.target === speed) return;
   if (event.key === ' ' && event.target.closest('button, summary')) return;
+  if (event.key === 'Enter' && event.target.closest('a, button, summary, input')) return;
   const act = KEYS[event.key];
   if (!act) return;
   event.preventDefault();

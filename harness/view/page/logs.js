@@ -8,8 +8,8 @@ function shownIndexes(step) {
   let high = 0;
   for (let id = 1; id <= frames.nodes; ++id) {
     const node = nodeAt(step, id);
-    if (!node.up) continue;
-    high = Math.max(high, node.last);
+    if (!node.up && !node.log.length) continue;
+    high = Math.max(high, node.last ?? frames.entries[node.log.at(-1)][0]);
     if (node.log.length) low = Math.min(low, frames.entries[node.log[0]][0]);
   }
   low = Math.max(low, high - SHOWN_INDEXES + 1);
@@ -59,13 +59,20 @@ function differ(step, index) {
   return terms.size > 1;
 }
 
-// What a reader wants to see of long logs: what the step wrote, else what it
-// committed, else where they differ, else their end.
+// The index that a link or the violation names, if the table has it.
+function namedIndex(step, indexes) {
+  const violates = frames.violation?.step === step && !frames.violation.stored;
+  const index = state.index ?? (violates ? indexAtFault() : null);
+  return indexes.includes(index) ? index : undefined;
+}
+
+// What a reader wants to see of long logs: a named index, else what the step
+// wrote, else what it committed, else where they differ, else their end.
 function indexThatMatters(step, indexes) {
   const ids = Array.from({length: frames.nodes}, (_, i) => i + 1);
   const first = what =>
       indexes.find(index => ids.some(id => what(step, id, index)));
-  return first(writes) ?? first(commits) ??
+  return namedIndex(step, indexes) ?? first(writes) ?? first(commits) ??
       indexes.find(index => differ(step, index)) ?? indexes.at(-1);
 }
 
@@ -101,12 +108,19 @@ function showLogs(step) {
   const table = element(wide, 'table', 'logs');
   const titles = element(table, 'tr');
   element(titles, 'th', 'who');
-  for (const index of indexes) element(titles, 'th', '', index);
+  const named = namedIndex(step, indexes);
+  for (const index of indexes) {
+    element(titles, 'th', index === named ? 'named' : '', index);
+  }
   for (let id = 1; id <= frames.nodes; ++id) {
     const row = element(table, 'tr');
     element(row, 'th', 'who', id);
     const node = nodeAt(step, id);
-    if (!node.up) continue;
+    if (!node.up) {
+      row.className = 'durable';
+      row.title = 'The node is down. This is its durable log.';
+      if (!node.log.length) continue;
+    }
     for (const index of indexes) {
       showCell(element(row, 'td'), node, nodeBefore(step, id), index);
     }

@@ -16,7 +16,7 @@ function start() {
   });
   addEventListener('resize', () => {
     measure();
-    choose(state.chosen);
+    choose(state.chosen, state.index);
   });
   addEventListener('hashchange', chooseFromAddress);
   chooseFromAddress();

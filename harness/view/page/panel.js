@@ -15,7 +15,9 @@ function showHead(step) {
   const title = element(panel, 'h2', '', `Step ${numberOf(step)} `);
   element(title, 'small', '', `of ${numberOf(last)}`);
   element(panel, 'p', 'action', here.text || 'initial state');
-  element(panel, 'p', 'story', here.story).id = 'story';
+  const story = element(panel, 'p', 'story');
+  story.id = 'story';
+  appendLinked(story, here.story, step, false);
   const fall = frames.violation;
   if (fall && fall.step === step) {
     const box = element(panel, 'div',
@@ -25,8 +27,13 @@ function showHead(step) {
         box, 'b', '',
         fall.stored ? `${fall.invariant} (recorded, but not reproduced)` :
                       `${fall.invariant} violated`);
-    element(box, 'span', '', fall.evidence);
-    if (fall.cause) element(box, 'div', '', fall.cause);
+    appendLinked(element(box, 'span'), fall.evidence, step, !fall.stored);
+    if (fall.cause) appendLinked(element(box, 'div'), fall.cause, step, true);
+    if (step !== last && !fall.stored) {
+      appendLinked(
+          element(box, 'div'), `A run detects it at step ${numberOf(last)}.`,
+          step, false);
+    }
     for (const line of fall.stall || []) element(box, 'div', '', line);
   }
   if (frames.differsAt && parseInt(numberOf(step), 10) >= frames.differsAt) {

@@ -43,7 +43,8 @@ function countLines(text, style, width) {
 }
 
 function violationPrefix() {
-  return `✗ ${frames.violation.invariant}: `;
+  const {stored, invariant} = frames.violation;
+  return `${stored ? '✓' : '✗'} ${invariant}: `;
 }
 
 // `width` is the width of the column of explanations; 0 if it is hidden.

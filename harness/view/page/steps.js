@@ -1,6 +1,7 @@
 // The chosen step.
 
-const state = {chosen: 0, found: new Set(), order: []};
+// `index` is the log index that a link has led to, or null.
+const state = {chosen: 0, index: null, found: new Set(), order: []};
 let pending = false;
 
 // At most once a frame, however fast keys and wheels are.
@@ -28,7 +29,8 @@ function updateAddress() {
   }, ADDRESS_INTERVAL_MS);
 }
 
-function choose(step) {
+function choose(step, index = null) {
+  state.index = index;
   state.chosen = Math.max(0, Math.min(last, step));
   const top = rowTop(state.chosen);
   const bottom = rowTop(state.chosen + 1);
@@ -45,6 +47,16 @@ function choose(step) {
   showPlayer();
   redraw();
   updateAddress();
+}
+
+// The browser's Back returns from a link.
+function follow(step, index) {
+  if (step !== state.chosen) {
+    history.replaceState(null, '', `#${numberOf(state.chosen)}`);
+    history.pushState(null, '', `#${numberOf(step)}`);
+  }
+  choose(step, index);
+  if (index !== null) panel.querySelector('.logs').scrollIntoView({block: 'nearest'});
 }
 
 // An address that ends in #12 opens at step 12; others where something fell.

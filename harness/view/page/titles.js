@@ -14,11 +14,15 @@ function showTitles() {
   if (!fall) return;
   const button = document.getElementById('fall');
   button.hidden = false;
-  button.textContent = `✗ ${fall.invariant}` +
-      (fall.stored ? ' (not reproduced)' : `, step ${numberOf(fall.step)}`);
+  // Commands name the last step, at which a run detects the violation.
+  const steps = fall.step === last ?
+      `step ${numberOf(last)}` :
+      `steps ${numberOf(fall.step)}–${numberOf(last)}`;
+  button.textContent = fall.stored ? `✓ ${fall.invariant} (not reproduced)` :
+                                     `✗ ${fall.invariant}, ${steps}`;
   button.classList.toggle('stored', fall.stored);
   button.title = fall.evidence;
-  button.addEventListener('click', () => choose(fall.step));
+  button.addEventListener('click', () => follow(fall.step, null));
 }
 
 // The first sentence is the headline; a phone shows the rest in the panel.

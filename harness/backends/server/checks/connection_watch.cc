@@ -56,23 +56,42 @@ ConnectionWatch::ConnectionWatch(Run& run) : run_(run) {
 void ConnectionWatch::OnRequest(const EndpointPtr& end, std::string_view head,
                                 std::string_view body) {
   const auto known = std::ranges::find(connections_, end, &Connection::dialler);
+  const Connection latest = {end,
+                             PurposeOf(*end, head, body),
+                             run_.now(),
+                             end->received,
+                             head.size(),
+                             body.size(),
+                             std::string(head.substr(0, head.find(" HTTP/")))};
   // A late response would pass for that of the new request.
   if (known != connections_.end() && end->machine != kClientMachine &&
       end->received == known->received_before) {
-    run_.events.Violate(kConnectionsAreManaged, "unanswered_request",
-                        "{} carries a new request, although the one of {} has "
-                        "had no response",
-                        known->Describe(), SecondsText(known->requested_at));
+    const auto violate = [&] {
+      run_.events.Violate(kConnectionsAreManaged, "unanswered_request",
+                          "{} carries a new request, although the one of {} "
+                          "has had no response",
+                          known->Describe(), SecondsText(known->requested_at));
+    };
+    if (run_.events.During(violate) != nullptr) {
+      Blame(*known, "no response, and the connection stayed open");
+      Blame(latest, "sent after it on the same connection");
+    }
   }
   Connection& connection =
       known != connections_.end() ? *known : connections_.emplace_back();
-  connection = {end,         PurposeOf(*end, head, body),
-                run_.now(),  end->received,
-                head.size(), body.size()};
+  connection = latest;
   if (connection.is_stream())
     dialled_at_[{end->machine, end->far->machine}] = run_.now();
   const auto [fault, none] = aimed_.equal_range(connection.purpose);
   if (fault != none) aimed_.extract(fault).mapped()(connection);
+}
+
+void ConnectionWatch::Blame(const Connection& connection,
+                            std::string_view fate) {
+  run_.timeline.requests_at_fault.push_back(
+      {connection.requested_at / kMillisecond, run_.now() / kMillisecond,
+       connection.dialler->machine,
+       fmt::format("{} on {}: {}", connection.line, connection.Describe(), fate)});
 }
 
 void ConnectionWatch::Disarm() {
@@ -120,10 +139,14 @@ void ConnectionWatch::CheckSilence(const Connection& connection) {
   const Micros silence =
       run_.now() - std::max(dialler.active_at, connection.requested_at);
   if (dialler.held && silence > limit + kClosingSlack) {
-    run_.events.Violate(
-        kConnectionsAreManaged, "silence",
-        "{} has carried nothing for {} and is still open; the limit is {}",
-        connection.Describe(), SecondsText(silence), SecondsText(limit));
+    const auto violate = [&] {
+      run_.events.Violate(
+          kConnectionsAreManaged, "silence",
+          "{} has carried nothing for {} and is still open; the limit is {}",
+          connection.Describe(), SecondsText(silence), SecondsText(limit));
+    };
+    if (run_.events.During(violate) != nullptr)
+      Blame(connection, "the connection is silent, and still open");
   } else if (!dialler.held && silence >= limit &&
              silence < limit + kClosingSlack) {
     run_.events.Reach(Milestone::kSilenceNoticed);

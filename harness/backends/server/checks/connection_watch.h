@@ -34,6 +34,7 @@ struct Connection {
   uint64_t received_before = 0;  // By the dialler, before that request.
   size_t head_bytes = 0;         // Of the last request.
   size_t body_bytes = 0;         // Of its first part.
+  std::string line = {};         // Its method and target.
 
   bool is_stream() const { return purpose <= Purpose::kAppendStream; }
   // As in `the append stream that member 1 opened to member 2`.
@@ -66,6 +67,8 @@ class ConnectionWatch {
   void OnRequest(const EndpointPtr& end, std::string_view head,
                  std::string_view body);
   void CheckSilence(const Connection& connection);
+  // Adds its last request to the timeline of the violation.
+  void Blame(const Connection& connection, std::string_view fate);
 
   Run& run_;
   std::vector<Connection> connections_;
