@@ -39,7 +39,7 @@ TEST(LeaderCompleteness, FallsWhenTheLeaderLacksIt) {
       Falls(LeaderCompleteness(Elected(2, 3, {1}).View(), AfterCommit()),
             "leader_completeness",
             "node 2 leads term 3 without entry 2 of term 2, which was "
-            "committed in term 2; its log has term 0 at that index"));
+            "committed in term 2; its log has no entry at that index"));
 }
 
 TEST(LeaderCompleteness, FallsWhenTheLeaderHasAnotherEntryThere) {
