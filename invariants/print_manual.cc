@@ -1,5 +1,6 @@
 // Prints docs/invariants.md from the tables of invariants.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <string>
@@ -129,10 +130,9 @@ void PrintNodes() {
 void PrintServers() {
   fmt::print(
       "\n## Whole servers\n\n"
-      "The [server simulation](server-simulation.md) checks `linearizability`, "
-      "`no_panic`, `progress`, `resources_are_bounded`, "
-      "`refusals_have_a_cause`, `costs_have_a_cause` and these:\n\n"
-      "| Invariant | Property |\n|---|---|\n");
+      "The [server simulation](server-simulation.md) checks `{}` and "
+      "these:\n\n| Invariant | Property |\n|---|---|\n",
+      fmt::join(kSharedWithServers, "`, `"));
   for (const Invariant& row : ServerInvariants()) {
     fmt::print("| `{}` | {} |\n", row.name, row.claim);
   }

@@ -47,6 +47,7 @@ class Plan:
     has_more_engines: bool = False  # Whether `--engines all` would add any.
     settings: tuple = ()  # Of --set, which the fuzz targets do not take.
     acknowledged: tuple = ()  # Names of violations.
+    invariants: tuple = ()  # Each with the backends that check it.
     minimizes: bool = False   # New violations, while it runs.
 
 
@@ -74,7 +75,7 @@ class Campaign:
                   jobs=plan.jobs, build=build, options=list(plan.options),
                   offered=list(plan.offered), ci_run=attempts.ci_run(),
                   until_violation=plan.until_violation,
-                  acknowledged=list(plan.acknowledged))
+                  acknowledged=list(plan.acknowledged), invariants=dict(plan.invariants))
         # A report must see a campaign that is killed before its first results.
         store.add_run(self.record())
         self.known = store.seen()

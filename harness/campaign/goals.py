@@ -51,6 +51,17 @@ def add(backends: Record, name: str, more: Record) -> None:
                                    if check in total.get("missing_inputs", missing)}
 
 
+def checked(invariants: Mapping[str, list[str]], run: Record) -> list[str]:
+    """Those of `invariants`, each with its backends, that the clusters of a campaign were checked for."""
+    names: set[str] = set()
+    for name, backend in run["backends"].items():
+        if run["clusters"][name]["runs"]:
+            own = "core" if name == EITHER else name
+            names |= {one for one, backends in invariants.items() if own in backends} - {
+                *backend["ignored"], *backend.get("missing_inputs", ())}
+    return sorted(names)
+
+
 @dataclasses.dataclass(frozen=True)
 class Gap:
     """A goal that applied to a backend's runs, and that none of them reached."""

@@ -113,6 +113,10 @@ class Program:
         """Ends a search after its current action."""
         return signal.Signals[self.facts["program"]["stop_signal"]]
 
+    def invariants(self) -> tuple[tuple[str, list[str]], ...]:
+        """Their names, each with the backends that check it."""
+        return tuple((row["name"], row.get("backends", [])) for row in self.facts.get("invariants", ()))
+
     def takes(self, command: str, option: str) -> bool:
         return option in self.facts["program"]["options"].get(command, ())
 

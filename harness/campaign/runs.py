@@ -108,6 +108,9 @@ def fold(journal):
     run["seeds"] = seeds.merged(taken)
     run["twice"] = seeds.count(taken) - seeds.count(run["seeds"])
     run["curve"] = thinned(curve)
+    # One string, because a report may load thousands of records.
+    if checked := goals.checked(run.pop("invariants", {}), run):
+        run["invariants"] = " ".join(checked)
     return run
 
 

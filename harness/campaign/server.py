@@ -61,6 +61,10 @@ class ServerProgram(Program):
     def run(self, *words: object, **options: Any) -> Any:
         return subprocess.run(self.command_line(words), check=False, **options)
 
+    def invariants(self) -> tuple[()]:
+        """A trial's checks are those of its description."""
+        return ()
+
     def needs_servers(self, word: object) -> bool:
         return False
 

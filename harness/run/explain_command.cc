@@ -121,6 +121,33 @@ void AddActions(const ActionTable& table, std::vector<Term>& terms) {
   }
 }
 
+// The backends whose clusters are checked for the invariant by default, as
+// docs/invariants.md lists them.
+std::vector<std::string> BackendsOf(const invariants::Invariant& invariant) {
+  using invariants::Level;
+  const auto is_in = [&](std::span<const invariants::Invariant> table) {
+    return std::ranges::count(table, invariant.name,
+                              &invariants::Invariant::name) != 0;
+  };
+  const bool of_core = is_in(invariants::All()) || invariant.name == "no_hang";
+  std::vector<std::string> backends;
+  if (of_core) backends.emplace_back("core");
+  if ((of_core && invariants::WhyNotForNode(invariant.name).empty()) ||
+      is_in(invariants::NodeInvariants())) {
+    backends.emplace_back("node");
+  }
+  if (is_in(invariants::ServerInvariants()) ||
+      std::ranges::count(invariants::kSharedWithServers, invariant.name) != 0) {
+    backends.emplace_back("server");
+  }
+  if ((of_core || is_in(invariants::SubjectInvariants())) &&
+      (invariant.level == Level::kBlackBox ||
+       invariant.level == Level::kProtocol)) {
+    backends.emplace_back("subject");
+  }
+  return backends;
+}
+
 std::vector<Term> Terms() {
   std::vector<Term> terms;
   for (const auto table :
@@ -130,6 +157,7 @@ std::vector<Term> Terms() {
       terms.push_back(
           {"invariant", invariant.name, std::string(invariant.claim)});
       terms.back().range["level"] = invariants::Name(invariant.level);
+      terms.back().range["backends"] = BackendsOf(invariant);
       const std::string_view why = invariants::WhyNotForNode(invariant.name);
       if (why.empty()) continue;
       terms.back().values = fmt::format("\nNot with drive=node: {}", why);

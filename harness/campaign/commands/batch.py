@@ -49,6 +49,7 @@ def plan_of(options, words, rows, program, engines):
                 actions=options.actions, mode=options.mode,
                 until_violation=options.until_violation, minimizes=not options.no_minimize,
                 options=without_command(words), offered=offered, has_more_engines=has_more,
+                invariants=program.invariants(),
                 settings=fix_search.settings_of(options.rest).set,
                 acknowledged=options.acknowledged.names if options.acknowledged else ())
 

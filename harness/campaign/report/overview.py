@@ -131,6 +131,7 @@ def overview(store):
         "subject": store.subject(),
         "user_code": any({"subject", "state_machine", "server"} & run["build"].keys() for run in night),
         "server": any("server" in run["build"] for run in night),
+        "invariants": sorted({name for run in last for name in run.get("invariants", "").split()}),
         "engines": engines, "milestones": milestones, "never": never,
         **left_out.facts(),
         "discovery": {"shapes": estimate.discovery(seen, looked, is_counted)},

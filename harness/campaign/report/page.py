@@ -117,6 +117,10 @@ def tested(view):
     if view["night"]:
         yield "<h2>What was tested</h2>"
         yield from facts(scope(view))
+    if names := view["invariants"]:
+        yield from folded(f"Invariants checked: {len(names)}", [
+            f"<p>{text(', '.join(names))}</p>",
+            '<p class="faint"><code>raftproof explain NAME</code> describes one.</p>'])
 
 
 def details(view):

@@ -121,6 +121,14 @@ class OutputTest(unittest.TestCase):
                     is_of_report = "run this in the folder of this report:" in text
                     self.assertIn(row["signature"], self.shell(command, self.copy() if is_of_report else self.work))
 
+    def test_a_report_lists_the_invariants_of_the_backends_that_ran(self):
+        self.search(0, f"--program={RAFTPROOF}", "--engines=swarm", "--runs=5", "--ignore=log_matching")
+        report = self.report(f"--program={RAFTPROOF}")
+        names = set(json.loads(report["report.json"])["invariants"])
+        self.assertLessEqual({"election_safety", "linearizability"}, names)
+        self.assertFalse(names & {"log_matching", "calls_end_once", "responses_are_valid"})
+        self.assertIn(f"Invariants checked: {len(names)}", report["report.html"])
+
     def test_the_command_of_a_report_works_outside_the_checkout(self):
         self.search(1, f"--program={RAFTPROOF}", "--engines=swarm", "--set=reuse_ids=1",
                     "--until-violation", "--no-minimize")

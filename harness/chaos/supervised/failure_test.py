@@ -157,8 +157,9 @@ class CampaignTest(testing.ServerCase):
         self.campaign(0, "report", "--server", "mine.py", "--out", "out")
         (row,) = self.report()["falls"]
         self.assertIn("CONFLICT", (self.folder / "out" / row["page"]).read_text())
-        self.assertEqual(row["replay"], f"raftproof chaos --server mine.py --replay out/{name}.json")
-        self.assertIn("exactly", self.chaos(1, *row["replay"].split()[2:], "--out", "replayed"))
+        self.assertRegex(row["replay"], rf'^env -C .* raftproof chaos --server mine.py --replay "\$PWD"/{name}.json$')
+        self.assertIn("exactly", self.chaos(1, "--server", "mine.py", "--replay", f"out/{name}.json",
+                                            "--out", "replayed"))
 
         (self.folder / "known").write_text(name)
         rare = "--faults", "pause", "--jobs", 2, "--runs", 4
