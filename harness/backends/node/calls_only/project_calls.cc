@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <map>
 #include <ranges>
+#include <set>
 #include <span>
 
 #include "harness/backends/node/calls_only/call_runner.h"
@@ -32,6 +33,7 @@ class Projection {
         std::min(cluster.setup.members(), kInitialMembersMax);
     result_.cluster.setup.clients = cluster.setup.clients;
     if (!redraws) result_.cluster.settings.inputs = run.operations.Store();
+    for (const Operation& one : run.operations.all()) seen_.insert(one.follows);
   }
 
   // Follows each Restore back to the writer of its snapshot. Only one instance
@@ -104,8 +106,7 @@ class Projection {
   // A model needs all responses.
   bool IsUnseen(const Operation& operation) const {
     if (run_.workload.model.model != nullptr) return operation.returned_at == 0;
-    return std::ranges::count(run_.operations.all(), &operation,
-                              &Operation::follows) == 0;
+    return !seen_.contains(&operation);
   }
 
   // Unless it is redrawn, the request keeps its bytes when earlier ones are
@@ -130,6 +131,7 @@ class Projection {
   const bool redraws_;
   CallsRun result_;
   Operations names_{run_.workload, 0, run_.operations.Store()};
+  std::set<const Operation*> seen_;        // By a generator.
   std::map<uint32_t, uint64_t> requests_;  // By operation.
   std::multimap<size_t, Action> after_;    // By position.
 };

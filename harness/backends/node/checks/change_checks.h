@@ -24,7 +24,8 @@ class ChangeChecks {
   // True if the change has arrived while the node led, and its core has not got
   // it although it is short enough.
   bool HasWithheld(const raft::ConfChangeV2& change) const;
-  // True if a peer has not responded for `ticks`, or lacks a committed entry.
+  // True if a peer has not responded for `ticks`, or lacks a committed entry. A
+  // leader that is no voter counts as its own peer.
   bool HasUnreadyPeer(const raft::Raft& core, uint64_t ticks) const;
   void CountTick() { ++ticks_; }
 

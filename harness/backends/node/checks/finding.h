@@ -12,6 +12,13 @@ namespace harness::node_sim {
 
 using Observer = std::function<std::string(TestedMachine&)>;
 
+// Returns "holds" or "fails" for the check of `workload`, which outlives it.
+inline Observer ObserverOfCheck(const Workload& workload) {
+  return [&workload](TestedMachine& machine) {
+    return machine.Check(workload) ? "holds" : "fails";
+  };
+}
+
 struct Finding {
   std::string_view key;  // Stable: it is part of the violation's signature.
   // For the state machine's author. It starts with "Cause:" only if an

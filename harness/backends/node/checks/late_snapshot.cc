@@ -42,11 +42,8 @@ std::vector<LateProbe> LateProbes(RunState& run, size_t from, size_t to) {
          [&query](raft::StateMachine& one) { return one.Query(query.bytes); },
          MachineCall{.position = from, .query = &query}, &query});
   }
-  if (workload.check != nullptr) {
-    probes.push_back({"the check", [&workload](TestedMachine& one) {
-                        return one.Check(workload) ? "holds" : "fails";
-                      }});
-  }
+  if (workload.check != nullptr)
+    probes.push_back({"the check", ObserverOfCheck(workload)});
   probes.push_back({"CurrentStateDigest", DigestText});
   for (size_t at = from; at < std::min(to, from + kLateEntries); ++at) {
     const Committed& next = run.oracle.log()[at];

@@ -403,12 +403,9 @@ void Oracle::RunCheck(Instance& instance, std::string_view after) {
                     after, Excerpt(exception.what()));
     return;
   }
-  const auto observe = [this](TestedMachine& machine) {
-    return std::string(machine.Check(workload_) ? "holds" : "fails");
-  };
   const Finding finding = Diagnose(workload_, log_,
                                    {.history = *instance.history,
-                                    .observe = observe,
+                                    .observe = ObserverOfCheck(workload_),
                                     .expected = "holds",
                                     .actual = "fails",
                                     .expected_is_claim = true});
