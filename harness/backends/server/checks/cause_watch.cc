@@ -174,7 +174,8 @@ void CauseWatch::NoteFaults() {
 }
 
 // A flipped bit may lengthen a frame, which then holds up all that follow. An
-// end that backs off delivers its old bytes later, even if it is closed.
+// end that backs off delivers its old bytes later, even if it is closed. A peer
+// learns of the end of a process only after the bytes that it has left.
 void CauseWatch::NoteConnections() {
   constexpr Micros kAlmostIdleLimit = 119 * kSecond;
   for (const EndpointPtr& dialler : run_.tcp.connections()) {
@@ -195,7 +196,8 @@ void CauseWatch::NoteConnections() {
     run_.NoteLink(a, b, PeerFact::kLinkIsBusy, is_blocked);
     run_.NoteLink(a, b, PeerFact::kLinkHasFault,
                   may_expire || at_either_end([&](const Endpoint& end) {
-                    return (end.backs_off && !end.failed) ||
+                    const bool drains = end.orphaned && !end.unsent.empty();
+                    return ((end.backs_off || drains) && !end.failed) ||
                            (dialler->held &&
                             (end.silent || end.failed || end.flip_at != 0));
                   }));

@@ -262,6 +262,7 @@ void Tcp::EndProcess(size_t machine, bool power_cut) {
     for (const EndpointPtr& end : {dialler, FarEnd(dialler)}) {
       if (end->machine != machine) continue;
       end->on_change = nullptr;
+      end->orphaned = true;
       if (power_cut) Reset(*end);
       Close(end);
     }

@@ -51,6 +51,7 @@ struct Endpoint {
   bool fin_received = false;
   bool closed = false;       // Arriving data causes a reset.
   bool failed = false;       // The kernel has dropped it.
+  bool orphaned = false;     // Its process has ended.
   bool silent = false;       // It transmits nothing, for good.
   bool backs_off = false;    // It waits for its next retransmission.
   bool sent_prefix = false;  // See Link::passes_prefix.
