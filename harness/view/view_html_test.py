@@ -140,7 +140,7 @@ class ViewTest(page_case.PageCase):
         evidence = self.one("#evidence").text
         self.assertEqual(evidence.splitlines()[0], f"{invariant} violated")
         self.assertIn(fall.split(": ", 1)[1], evidence)
-        self.assertIn(f"steps {len(steps) - 1}–{len(steps)}", self.one("#fall").text)
+        self.assertIn(f"step {len(steps) - 1}", self.one("#fall").text)
         self.assertIn("outside the fault model. With reuse_ids=on", note)
         self.assertEqual(self.one("#outside").text, note)
 
