@@ -136,7 +136,7 @@ class ServerTest(unittest.TestCase):
         self.assertGreaterEqual(story.count("The resources are measured after"), 2)
         page = (self.work / "page.html").read_text()
         for title in ("Heap in kB", "Blocks of the heap", "Connections", "Timers", "Files"):
-            self.assertIn(f"<h2>{title}</h2><svg", page)
+            self.assertIn(f"<h2>{title}</h2><div class='scrolls' tabindex='0'><svg", page)
 
     def test_the_program_has_the_server_built_only_if_it_needs_it(self):
         build = self.work / "build"
