@@ -187,7 +187,7 @@ def judge_tests():
         done = hunt_tree.bazel(
             "test", "--keep_going", "--noshow_progress",
             f"--disk_cache={hunt_tree.CACHE / 'disk_cache'}",
-            *(f"//raft/{room}:all" for room in ROOMS))
+            "//raft/example/guide:restart_test", *(f"//raft/{room}:all" for room in ROOMS))
         results = re.findall(r"^//(\S+) .*\b(PASSED|FAILED)\b", done.stdout,
                              re.MULTILINE)
         # 3: some tests fell; all else is no result.
