@@ -91,7 +91,8 @@ void ConnectionWatch::Blame(const Connection& connection,
   run_.timeline.requests_at_fault.push_back(
       {connection.requested_at / kMillisecond, run_.now() / kMillisecond,
        connection.dialler->machine,
-       fmt::format("{} on {}: {}", connection.line, connection.Describe(), fate)});
+       fmt::format("{} on {}: {}", connection.line, connection.Describe(),
+                   fate)});
 }
 
 void ConnectionWatch::Disarm() {
