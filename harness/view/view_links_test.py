@@ -55,9 +55,9 @@ class LinksTest(page_case.PageCase):
         self.browser.find_element("xpath", f"//*[@id='evidence']//a[text()='{text}']").click()
 
     def go_back_to(self, step):
-        from selenium.webdriver.support.wait import WebDriverWait  # noqa: PLC0415
+        from selenium.webdriver.support import wait  # noqa: PLC0415
         self.browser.back()
-        WebDriverWait(self.browser, 60).until(lambda _: self.step() == step)
+        wait.WebDriverWait(self.browser, 60).until(lambda _: self.step() == step)
 
     def test_a_false_belief_leads_to_its_acknowledgement_and_back(self):
         for _ in self.at_each_width(self.written(self.trace(WIPED_FOLLOWER))):
