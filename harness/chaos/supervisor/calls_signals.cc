@@ -64,8 +64,8 @@ Next WaitForSignal(World& world, Thread& thread, PendingCall& call) {
   return BlockUntil(thread, deadline);
 }
 
-// A real signalfd shows the signals of whoever polls it, also of the
-// supervisor.
+// A real signalfd shows the signals of the process that polls it, which may be
+// the supervisor.
 Next CreateSignalFile(World& world, Thread& thread, PendingCall& /*call*/) {
   const auto mask = thread.Read<uint64_t>(thread.Argument(1));
   thread.signalled = true;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 namespace harness::server_sim {
 namespace {
@@ -56,13 +57,13 @@ ConnectionWatch::ConnectionWatch(Run& run) : run_(run) {
 void ConnectionWatch::OnRequest(const EndpointPtr& end, std::string_view head,
                                 std::string_view body) {
   const auto known = std::ranges::find(connections_, end, &Connection::dialler);
-  const Connection latest = {end,
-                             PurposeOf(*end, head, body),
-                             run_.now(),
-                             end->received,
-                             head.size(),
-                             body.size(),
-                             std::string(head.substr(0, head.find(" HTTP/")))};
+  Connection latest = {end,
+                       PurposeOf(*end, head, body),
+                       run_.now(),
+                       end->received,
+                       head.size(),
+                       body.size(),
+                       std::string(head.substr(0, head.find(" HTTP/")))};
   // A late response would pass for that of the new request.
   if (known != connections_.end() && end->machine != kClientMachine &&
       end->received == known->received_before) {
@@ -79,7 +80,7 @@ void ConnectionWatch::OnRequest(const EndpointPtr& end, std::string_view head,
   }
   Connection& connection =
       known != connections_.end() ? *known : connections_.emplace_back();
-  connection = latest;
+  connection = std::move(latest);
   if (connection.is_stream())
     dialled_at_[{end->machine, end->far->machine}] = run_.now();
   const auto [fault, none] = aimed_.equal_range(connection.purpose);
