@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include "raft/base/error.h"
@@ -24,6 +25,8 @@ class SnapshotReceiver {
   void Tick();
   // True while a chunk is being written, or the file is being verified.
   bool writing() const { return transfer_ && transfer_->writing; }
+  // Why a snapshot that this member still needs has found no room; else empty.
+  std::string Problem() const;
 
  private:
   struct Transfer {
@@ -45,6 +48,8 @@ class SnapshotReceiver {
 
   const TransferContext context_;
   std::optional<Transfer> transfer_;
+  Index refused_index_ = 0;  // Of the last snapshot that has found no room.
+  std::string refusal_;
 };
 
 }  // namespace raft

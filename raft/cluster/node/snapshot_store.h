@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -52,9 +53,13 @@ using SnapshotFilePtr = std::shared_ptr<SnapshotFile>;
 
 class SnapshotStore {
  public:
+  // Fails if the disk cannot take the file of the snapshot at an index.
+  using RoomCheck = std::function<Result<void>(Index, uint64_t file_bytes)>;
+
   // `worker` runs the node's calls that wait for the disk.
   SnapshotStore(std::unique_ptr<durable::FileSystem> files,
-                std::string directory, uint64_t chunk_bytes, Worker& worker);
+                std::string directory, uint64_t chunk_bytes, Worker& worker,
+                RoomCheck check_room);
   // Closes a file that was only partly received. The next start removes it.
   ~SnapshotStore();
 
@@ -65,9 +70,11 @@ class SnapshotStore {
   // These may wait for the disk. `end` identifies a snapshot.
   Result<SnapshotFilePtr> Open(EntryId end);
   Result<SnapshotPtr> Load(EntryId end);
-  // Writes a part of a snapshot file that is being received. Offset 0 begins
-  // the file. REQUIRES: the previous one was finished or discarded.
-  Result<void> Receive(EntryId end, uint64_t offset, std::string_view bytes);
+  // Writes a part of a snapshot file of `file_bytes` that is being received.
+  // Offset 0 begins the file, if it has room. REQUIRES: the previous one was
+  // finished or discarded.
+  Result<void> Receive(EntryId end, uint64_t file_bytes, uint64_t offset,
+                       std::string_view bytes);
   // Syncs and verifies that file. kBadBytes if it is not the snapshot `end`.
   Result<SnapshotFilePtr> Finish(EntryId end);
   // Removes a received file, if it is there.
@@ -95,6 +102,7 @@ class SnapshotStore {
   const std::string directory_;
   const uint64_t chunk_bytes_;
   Worker& worker_;
+  const RoomCheck check_room_;
   // Guarded by the mutex of `files_`, as are the next two.
   std::optional<durable::FileHandle> received_;
   EntryId received_end_;

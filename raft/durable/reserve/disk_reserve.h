@@ -62,6 +62,9 @@ class DiskReserve {
   // would not leave room for the log. `files` belongs to the calling thread.
   Result<void> Save(FileSystem& files, const Snapshot& head,
                     const Pieces& data);
+  // The same error for a leader's snapshot file of `bytes`. Space is then low,
+  // so that the member frees what it can for the next attempt.
+  Result<void> CheckRoomToReceive(Index index, uint64_t bytes);
   // The log has recorded the snapshot that Save has written.
   void Recorded(Index index);
 
@@ -79,7 +82,7 @@ class DiskReserve {
   uint64_t Target(const Volume& volume, const DiskSpace& space) const;
   void LimitRoom(const Volume& volume, const DiskSpace& space);
   bool Refill(Volume& volume);
-  Result<void> BeginSnapshot(Index index, uint64_t bytes);
+  Result<void> CheckRoom(uint64_t snapshot_bytes);
 
   const std::unique_ptr<FileSystem> files_;
   const std::string snapshot_directory_;

@@ -297,6 +297,21 @@ TEST_F(DiskReserveTest, ASnapshotThatCannotFitIsRefusedBeforeItIsWritten) {
   EXPECT_FALSE(reserve->Refill());
 }
 
+TEST_F(DiskReserveTest, SpaceIsLowWhileALeadersSnapshotHasNoRoom) {
+  Disk().foreign = 20 * kMiB;
+  EXPECT_TRUE(reserve->CheckRoomToReceive(5, 11 * kMiB));
+  EXPECT_FALSE(reserve->Refill());
+
+  const Result<void> refused = reserve->CheckRoomToReceive(5, 12 * kMiB);
+  ASSERT_FALSE(refused);
+  EXPECT_TRUE(IsOutOfSpace(refused.error()));
+  EXPECT_TRUE(reserve->Refill());
+  // The reserve that was made for it counts as room.
+  EXPECT_TRUE(reserve->CheckRoomToReceive(6, 11 * kMiB));
+  reserve->Installed(6, kMiB);
+  EXPECT_FALSE(reserve->Refill());
+}
+
 TEST_F(DiskReserveTest, ALogOnItsOwnVolumeHasItsOwnReserve) {
   machine.volumes.push_back({.root = options.log_directory});
   reserve->Logged(OneEntry(1, 4 * kMiB));

@@ -34,10 +34,16 @@ void SnapshotEstimate::Recorded(Index index) {
   if (pending_ && pending_->index == index) Reset(index, pending_->bytes);
 }
 
+void SnapshotEstimate::Refused(Index index, uint64_t bytes) {
+  if (index > snapshot_index_)
+    refused_ = Pending{.index = index, .bytes = bytes};
+}
+
 void SnapshotEstimate::Reset(Index index, uint64_t bytes) {
   snapshot_index_ = index;
   snapshot_bytes_ = bytes;
   if (pending_ && pending_->index <= index) pending_.reset();
+  if (refused_ && refused_->index <= index) refused_.reset();
   while (!log_.empty() && log_.front().last <= index) {
     log_bytes_ -= log_.front().bytes;
     log_.pop_front();
@@ -47,6 +53,7 @@ void SnapshotEstimate::Reset(Index index, uint64_t bytes) {
 uint64_t SnapshotEstimate::Needed() const {
   uint64_t bytes = snapshot_bytes_ + log_bytes_;
   if (pending_) bytes = std::max(bytes, pending_->bytes);
+  if (refused_) bytes = std::max(bytes, refused_->bytes);
   return bytes - std::min(bytes, Written());
 }
 

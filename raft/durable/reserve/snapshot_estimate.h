@@ -24,6 +24,8 @@ class SnapshotEstimate {
   void Failed();
   // The log has recorded that snapshot, or ignored it for a newer one.
   void Recorded(Index index);
+  // A leader's snapshot of `bytes` has found no room, and will come again.
+  void Refused(Index index, uint64_t bytes);
   // The newest snapshot is one that was loaded or received.
   void Reset(Index index, uint64_t bytes);
 
@@ -48,6 +50,7 @@ class SnapshotEstimate {
   std::deque<Range> log_;   // Since the snapshot, the oldest first.
   uint64_t log_bytes_ = 0;  // The sum of `log_`.
   std::optional<Pending> pending_;
+  std::optional<Pending> refused_;
 };
 
 }  // namespace raft::durable

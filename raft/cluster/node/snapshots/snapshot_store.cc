@@ -41,11 +41,12 @@ Result<std::string> SnapshotFile::ReadRaw(uint64_t offset, uint64_t bytes) {
 
 SnapshotStore::SnapshotStore(std::unique_ptr<durable::FileSystem> files,
                              std::string directory, uint64_t chunk_bytes,
-                             Worker& worker)
+                             Worker& worker, RoomCheck check_room)
     : files_(std::make_shared<LockedFiles>()),
       directory_(std::move(directory)),
       chunk_bytes_(chunk_bytes),
-      worker_(worker) {
+      worker_(worker),
+      check_room_(std::move(check_room)) {
   files_->files = std::move(files);
 }
 
@@ -70,11 +71,13 @@ Result<SnapshotPtr> SnapshotStore::Load(EntryId end) {
   return durable::LoadSnapshot(*files_->files, directory_, end);
 }
 
-Result<void> SnapshotStore::Receive(EntryId end, uint64_t offset,
-                                    std::string_view bytes) {
+Result<void> SnapshotStore::Receive(EntryId end, uint64_t file_bytes,
+                                    uint64_t offset, std::string_view bytes) {
   const std::lock_guard lock(files_->mutex);
   durable::FileSystem& files = *files_->files;
   if (offset == 0) {
+    if (Result<void> room = check_room_(end.index, file_bytes); !room)
+      return room;
     const auto file = files.Open(ReceivedPath(end), durable::OpenMode::kCreate);
     if (!file) return std::unexpected(file.error());
     received_ = *file;

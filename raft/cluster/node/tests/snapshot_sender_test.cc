@@ -71,7 +71,7 @@ class SnapshotSenderTest : public testing::Test, public Transport {
   Driver driver_{SendingLeader(storage_)};
   Worker worker_;
   SnapshotStore store_{std::make_unique<durable::PosixFileSystem>(),
-                       testing::TempDir(), 100, worker_};
+                       testing::TempDir(), 100, worker_, nullptr};
   const bool stopped_ = false;
   SnapshotSender sender_{
       {driver_, *this, worker_, &store_, stopped_, kNewest, nullptr, nullptr},

@@ -185,6 +185,33 @@ class FullDiskTest(unittest.TestCase):
         self.assert_value("/0", value_of(0, 200_000))
         self.assertEqual(cluster.retry("GET", "/1")[0], 404)
 
+    def test_a_follower_waits_for_room_for_the_leaders_snapshot(self):
+        cluster = self.start(3, 64, *SMALL_SEGMENTS)
+        self.await_put(204)
+        cluster.kill(3)
+        cluster.processes.pop(3)
+        for number in range(8):
+            self.assertEqual(self.put(f"/{number}", value_of(number, MIB)), 204)
+        # Low space makes the others drop their logs, so that 3 needs a snapshot.
+        others = self.fill_all()
+        for member in (1, 2):
+            await_that("a compacted log", lambda member=member: (
+                (status := cluster.status(member))["first"] > status["commit"]))
+        for foreign in others:
+            foreign.unlink()
+        foreign = fill(self.home(3))
+        cluster.start(3)
+
+        def reports_it():
+            self.assert_all_run()
+            return "the leader's snapshot has no room" in cluster.status(3).get("complaint", "")
+
+        await_that("the follower's report", reports_it)
+        self.assertEqual(list(self.home(3).rglob("*.tmp")), [])
+        foreign.unlink()
+        self.assert_value("/7", value_of(7, MIB))
+        await_that("the end of the report", lambda: not reports_it())
+
     def test_writes_resume_when_the_space_returns(self):
         self.start(1, 16, *SMALL_SEGMENTS)
         self.assertEqual(self.put("/a", b"1"), 204)
