@@ -189,22 +189,25 @@ class KvServerTest(unittest.TestCase):
             self.assertEqual(cluster.retry("GET", "/a", members=[2])[2], b"2")
 
     def test_members_of_another_cluster_are_not_heard(self):
-        with self.cluster(2) as cluster:
+        cluster = self.cluster(3)
+        # A member that the others already knew would stop as a wiped one.
+        port = cluster.ports.pop(3)
+        with cluster:
             self.assert_status(204, cluster.retry("PUT", "/a", b"1"))
-            cluster.kill(2)
+            cluster.ports[3] = port
             cluster.flags += ["--cluster-id", "7"]
-            # Its directory is not one of that cluster, either.
+            cluster.start(3)
+            await_that("it hears why", lambda: "belongs to another cluster" in
+                       cluster.log(3).read_text())
+            # Its peers may answer before it listens to clients.
+            self.assert_status(503, await_that(
+                "it answers", lambda: cluster.ask(3, "GET", "/a")))
+            # The directory of a member is not one of that cluster, either.
+            cluster.kill(2)
             cluster.start(2)
             self.assertEqual(cluster.processes[2].wait(60), 2)
             self.assertIn("was created without an explicit cluster id",
                           cluster.log(2).read_text())
-            shutil.rmtree(pathlib.Path(self.scratch, "kv-2"))
-            cluster.start(2)
-            await_that("it hears why", lambda: "belongs to another cluster" in
-                       cluster.log(2).read_text())
-            # Its peers may answer before it listens to clients.
-            self.assert_status(503, await_that(
-                "it answers", lambda: cluster.ask(2, "GET", "/a")))
 
     def test_who_was_removed_while_it_was_away_ends(self):
         with self.cluster() as cluster:
