@@ -4,9 +4,8 @@ another through proxies, and their disks may forget."""
 import collections
 
 from harness.chaos.leftovers import Leftovers
-from harness.chaos.ports import Ports
 from harness.chaos.proxies import Proxies
-from raft.example.kv_server.processes import Cluster
+from raft.example.kv_server.processes import Cluster, Ports
 
 # Files of the log and snapshots are begun all the time.
 FLAGS = ("--snapshot-every", "50", "--segment-bytes", "20000", "--tick", "50",

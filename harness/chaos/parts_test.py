@@ -14,11 +14,11 @@ import unittest
 from harness.chaos import chaos, leftovers
 from harness.chaos.faults import FAULTS
 from harness.chaos.history import History
-from harness.chaos.ports import Ports
 from harness.chaos.proxies import Proxies
 from harness.chaos.schedule import CALM, steps
 from harness.chaos.supervised import faults
 from harness.chaos.values import name_of, value_of
+from raft.example.kv_server.processes import Ports
 
 HEAD = b"GET /raft/stream HTTP/1.1\r\nX-Server-From: 2\r\n\r\n"
 

@@ -115,8 +115,11 @@ class ProceduresTest(unittest.TestCase):
         return int(re.search(r"most up-to-date log is .*/kv-(\d)/log", report)[1])
 
     def complaint(self, member, text):
-        return await_that(f"member {member} reports '{text}'", lambda: (
-            text in (said := self.cluster.status(member).get("complaint", "")) and said))
+        def reported():
+            self.assertTrue(self.cluster.runs(member), self.cluster.log(member).read_text()[-1000:])
+            return text in (said := self.cluster.status(member).get("complaint", "")) and said
+
+        return await_that(f"member {member} reports '{text}'", reported)
 
     def test_every_section_has_a_test(self):
         page = "".join((ROOT / f"docs/{name}.md").read_text()

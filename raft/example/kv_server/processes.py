@@ -7,6 +7,7 @@
 import http.client
 import json
 import pathlib
+import random
 import signal
 import socket
 import subprocess
@@ -16,16 +17,44 @@ from typing import Any
 
 AWAIT_SECONDS = 60  # Longer than anything here takes on a busy machine.
 
+# Below those that the system gives to who dials: they would be taken when their
+# owner is away.
+PORTS = range(24000, 32000)
+
+
+class Ports:
+    """Each is kept by a socket that is bound and does not listen: a process that
+    listens there with SO_REUSEADDR, as servers do, is let in beside it, and who
+    looks for a free port goes elsewhere, also while that process is away."""
+
+    def __init__(self):
+        self.kept = []
+
+    def take(self):
+        while True:
+            port = random.SystemRandom().choice(PORTS)
+            tried = socket.socket()
+            try:
+                tried.bind(("127.0.0.1", port))
+            except OSError:
+                tried.close()
+                continue
+            # Only now: it would have let this one in beside another.
+            tried.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            self.kept.append(tried)
+            return port
+
+    def close(self):
+        for one in self.kept:
+            one.close()
+
+
+_KEPT = Ports()
+
 
 def free_ports(count):
-    """Ports that nobody listens at just now."""
-    sockets = [socket.socket() for _ in range(count)]
-    for one in sockets:
-        one.bind(("127.0.0.1", 0))
-    ports = [one.getsockname()[1] for one in sockets]
-    for one in sockets:
-        one.close()
-    return ports
+    """Ports that nobody listens at. They stay reserved until this process ends."""
+    return [_KEPT.take() for _ in range(count)]
 
 
 def await_that(what, true):
