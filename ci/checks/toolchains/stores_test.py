@@ -48,8 +48,10 @@ class StoresTest(unittest.TestCase):
             print(program, counts[0], "were discarded", flush=True)
             self.assertLessEqual(10 * int(counts[2]), int(counts[1]))
 
-    def test_run_says_that_tmpfs_shows_no_power_cuts(self):
-        self.assertIn("power cuts, which need", self.simulate(PROGRAMS[0], 2, "TMPDIR=/dev/shm"))
+    def test_a_run_on_tmpfs_is_inconclusive(self):
+        output = self.simulate(PROGRAMS[0], 2, "TMPDIR=/dev/shm", succeeds=False)
+        self.assertIn("inconclusive: no violation, but no power cut was checked", output)
+        self.assertIn("power cuts, which need", output)
 
 
 if __name__ == "__main__":
