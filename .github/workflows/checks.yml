@@ -38,6 +38,4 @@ jobs:
         if: failure()
         with:
           name: failed-tests
-          path: |
-            out/failed-tests
-            out/fuzz
+          path: out/failed-tests

@@ -1,7 +1,7 @@
 """Each linter of ci/lint passes a good file and catches a bad one.
 
 Runs ci/lint in a small repository of its own. It may install linters, so
-.ci/run calls it and ci/test does not. The last line is `N passed, N failed`.
+ci/nightly calls it and ci/test does not. The last line is `N passed, N failed`.
 """
 
 import os

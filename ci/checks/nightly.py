@@ -52,6 +52,8 @@ STATISTICS = ("//harness/backends/server:failover_test", "//harness/campaign:gui
               "//harness/node_sim:real_sizes_test",
               *(f"//harness/subject/tests:{name}_test"
                 for name in ("declared_faults", "liveness", "rules", "variations")))
+# The readers of bytes from the network and the disk.
+DECODERS = ("wire_fuzz", "wal_record_fuzz", "wal_segment_fuzz", "snapshot_file_fuzz")
 # Of the tests in raft/cluster/node; by day they have far fewer.
 ROUNDS = 3000
 STOPS = 10000
@@ -157,6 +159,14 @@ def afl(length):
                    f"{length:g}s")
 
 
+def embedders(_: float) -> tuple[int, int]:
+    """The tests use the default build of the libraries, which has the same units as
+    the installed one. Installing one component checks the options of that build."""
+    with tempfile.TemporaryDirectory() as prefix:
+        return each(("ci/install", "--prefix", prefix, "core"),
+                    ("ci/test", "//ci:embedder_tests"))
+
+
 def package(_):
     """The checks need bubblewrap, which a plain ci/setup installs."""
     folder = "out/package"
@@ -214,6 +224,15 @@ TIERS = {"nightly": {
                            "ThreadSanitizer", 10),
     "canary": Part(once("ci/campaign", "canary"),
                    "check that a campaign finds a mutant"),
+    "unit-bugs": Part(once("ci/hunt", "--tests"),
+                      "each test that a mutant names fails on that mutant"),
+    "embedders": Part(embedders, "programs build with the installed libraries"),
+    "decoders": Part(timed("ci/fuzz", *DECODERS, "--share"),
+                     "fuzz the readers of messages, logs and snapshots", 2, output="out/fuzz"),
+    "etcd": Part(lambda _: each(("ci/interop", "wal"), ("ci/interop", "cluster")),
+                 "logs and clusters that are shared with etcd"),
+    "linters": Part(once(MODULE, "ci.checks.lint_test"),
+                    "each linter passes a good file and catches a bad one"),
     "subjects": Part(
         timed(MODULE, "ci.checks.subject_campaigns", "--for"),
         "campaigns with fresh seeds on every adapter of ci/subject; needs "
