@@ -40,7 +40,7 @@ from harness.support.installation import DEFAULT_STORE
 USUAL = DEFAULT_STORE
 FORMAT = 3
 OLDER_FORMATS = (1, 2)  # migration.py converts these.
-KEPT = 4  # Traces or inputs of a fall: the shortest, and three others.
+KEPT = 4  # The shortest traces or inputs of a violation. The shortest explained one stays too.
 FULL = 2**16  # Bytes that are left.
 UNSORTED = "unsorted"
 SCHEDULES = "schedules"  # In the place of a target: traces of strategies.
@@ -274,9 +274,13 @@ class Store:
             if story is not None:
                 add_story(folder / f"{stem}.story.txt", story)
             records.write_whole(folder / f"{stem}{ending}", data)
-            for path in self.exhibits(name)[KEPT:]:
-                path.unlink()
-                story_of(path).unlink(missing_ok=True)
+            ranked = self.exhibits(name)
+            # Minimization may give a trace that is no shorter than the others.
+            explained = next((path for path in ranked if story_of(path).exists()), None)
+            for path in ranked[KEPT:]:
+                if path != explained:
+                    path.unlink()
+                    story_of(path).unlink(missing_ok=True)
         kept = folder / f"{stem}{ending}"
         return kept if kept.exists() else None
 

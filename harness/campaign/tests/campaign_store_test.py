@@ -238,6 +238,18 @@ def test_only_the_shortest_traces_of_a_fall_are_kept(folder):
 
 
 @with_folder
+def test_equally_short_traces_do_not_displace_the_only_explained_one(folder):
+    traces = [b"seed: %d\nactions {" % seed for seed in range(KEPT + 2)]
+    for explained in traces:
+        store = Store(folder / records.digest(explained))
+        store.add_exhibit("x", explained, ".textproto", "Why.")
+        for trace in traces:
+            store.add_exhibit("x", trace, ".textproto")
+        assert [path.read_bytes() for path in store.exhibits("x")
+                if story_of(path).exists()] == [explained]
+
+
+@with_folder
 def test_what_is_damaged_is_said_set_aside_and_stops_nobody(folder):
     said = []
     store = Store(folder, said.append)
