@@ -108,7 +108,8 @@ class AnyServer(unittest.TestCase):
                 self.expect(0, correct, *search)
 
     def test_pysyncobj_returns_a_wrong_count_without_power_cuts(self):
-        search = "--seed", 1, "--faults", NO_DISK_FAULTS, "--runs", 500, "--until-fall"
+        # Another violation may come first.
+        search = "--seed", 1, "--faults", NO_DISK_FAULTS, "--runs", 60, "--no-minimize"
         self.assertIn("CONFLICT increment", self.expect(1, "pysyncobj", *search))
 
     def test_nats_loses_writes_unless_it_always_syncs(self):

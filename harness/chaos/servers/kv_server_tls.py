@@ -4,6 +4,7 @@ import contextlib
 from typing import Any
 
 ELECTION_TIMEOUT = 1
+EXCLUDED_FAULTS = ["clock"]  # A clock that jumps back makes a new certificate invalid.
 TLS = "--tls-cert {0}/cert.pem --tls-key {0}/key.pem --tls-ca {0}/ca.pem"
 NEW = "openssl req -x509 -nodes"
 MEMBER = "-CA ca.pem -CAkey ca.key -addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=CA:FALSE"
