@@ -1,6 +1,7 @@
 // Reads and writes on UDP sockets.
 #include <sys/socket.h>
 #include <sys/syscall.h>
+#include <sys/uio.h>
 
 #include <algorithm>
 #include <cerrno>
