@@ -49,7 +49,8 @@ class Parser(argparse.ArgumentParser):
             formatter.add_arguments([action for action in shown
                                      if bool(action.option_strings) == is_option])
             formatter.end_section()
-        parts = [_filled(self.description), self.format_usage(),
+        parts = [_filled(_with_indented_examples(self.description or "")),
+                 self.format_usage(),
                  formatter.format_help(), _filled(self.epilog)]
         if everything:
             parts.insert(-1, _filled(self.details))
@@ -62,6 +63,14 @@ class _Help(argparse.Action):
     def __call__(self, parser: Any, *_: Any, **__: Any) -> None:
         print(parser.format_help(everything=self.const), end="")
         parser.exit()
+
+
+def _with_indented_examples(description: str) -> str:
+    """Since 3.13, Python strips the indentation that a docstring's lines share."""
+    paragraphs = description.strip("\n").split("\n\n")
+    paragraphs[1:2] = [textwrap.indent(textwrap.dedent(examples), "    ")
+                       for examples in paragraphs[1:2]]
+    return "\n\n".join(paragraphs)
 
 
 def _filled(text: str | None) -> str:

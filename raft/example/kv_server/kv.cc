@@ -21,6 +21,7 @@
 #include "raft/example/kv_server/client/kv_client.h"
 #include "raft/example/kv_server/client/kv_list.h"
 #include "raft/example/kv_server/client/kv_operations.h"
+#include "raft/example/kv_server/server/help_formatter.h"
 #include "raft/example/kv_server/store/entity_tag.h"
 #include "raft/example/kv_server/store/text.h"
 
@@ -190,7 +191,7 @@ int Run(int argc, char** argv) {
   app.name("kv")->fallthrough()->require_subcommand(0, 1);
   app.set_help_flag("-h,--help,--help-all", "print this help");
   app.option_defaults()->always_capture_default();
-  app.get_formatter()->label("UINT", "NUMBER");
+  app.formatter(std::make_shared<kv::HelpFormatter>());
   app.footer(
       "Exit codes: 0 success, 1 failure, 2 bad usage, 3 outcome unknown.");
   std::string servers;

@@ -5,12 +5,14 @@
 
 #include <CLI/CLI.hpp>
 #include <filesystem>
+#include <memory>
 #include <set>
 #include <string_view>
 #include <system_error>
 #include <utility>
 
 #include "raft/base/version.h"
+#include "raft/example/kv_server/server/help_formatter.h"
 #include "raft/example/kv_server/server/memory_limit.h"
 #include "raft/example/kv_server/server/network_flags.h"
 #include "raft/example/kv_server/store/text.h"
@@ -215,7 +217,7 @@ raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
       "Exit codes: 0 stopped by a signal or removed from the cluster, 1 failed\n"
       "while running, 2 bad usage or cannot start.");
   app.option_defaults()->always_capture_default();
-  app.get_formatter()->label("UINT", "NUMBER");
+  app.formatter(std::make_shared<HelpFormatter>());
   Flags flags;
   std::string cluster = "http://127.0.0.1:9021";
   std::string listen_peers;
