@@ -2,6 +2,9 @@
 // the supervisor does the I/O itself. calls_aio.cc has the calls.
 #pragma once
 
+#include <sys/mount.h>
+// This includes <linux/mount.h>, which breaks a later <sys/mount.h> of glibc
+// 2.35 and older.
 #include <linux/aio_abi.h>
 
 #include <deque>
