@@ -7,11 +7,14 @@ another workspace. See docs/contributing/build-time.md.
 
 load("@rules_cc//cc:defs.bzl", plain_cc_library = "cc_library")
 
+# Whether Raftproof is the root workspace or module.
+_IS_ROOT = not Label("//ci/bazel").workspace_root
+
 def _by_toolchain(otherwise = [], **copts):
     """The keywords are names in toolchains.bzl."""
     return select(dict(
         [("//ci/bazel:" + name, options) for name, options in copts.items()] +
-        [("//conditions:default", otherwise)],
+        [("//conditions:default", otherwise if _IS_ROOT else [])],
     ))
 
 _O0 = ["-O0"]
@@ -46,9 +49,6 @@ COMMAND = _by_toolchain(
     clang_hunt = _O0_IN_OPT + _CLI11,
     clang_opt = _O0_IN_OPT + _CLI11,
 )
-
-# Whether Raftproof is the root workspace or module.
-_IS_ROOT = not Label("//ci/bazel").workspace_root
 
 def cc_library(copts = [], **attributes):
     """The ordinary rule, but optimized also in the `fastbuild` of another workspace.
