@@ -31,6 +31,16 @@ def tree(top="."):
 
 context, kept = ctypes.c_ulong(), []
 READ, WRITE, FSYNC = range(3)
+RWF_DSYNC, RWF_SYNC = 2, 4
+
+# The Python of conda-forge is built for a C library without these two calls.
+def pwritev2(file, data, offset, flags):
+    buffer = ctypes.create_string_buffer(data)
+    vector = struct.pack("QQ", ctypes.addressof(buffer), len(data))
+    return syscall(328, file, vector, 1, offset, 0, flags)
+
+def copy_file_range(source, target, count, offset):
+    return syscall(326, source, 0, target, ctypes.byref(ctypes.c_long(offset)), count, 0)
 
 def submit(operation, file, data=b"", offset=0, flags=0, eventfd=0):
     if not context:
@@ -101,15 +111,15 @@ class DataTest(FilesCase):
             "os.write(synced, b'b')",
             "os.writev(synced, [b'b'])",
             "os.pwrite(os.open('f', os.O_RDWR | os.O_SYNC), b'b', 4096)",
-            "os.pwritev(file, [b'b'], 4096, os.RWF_DSYNC)",
-            "os.pwritev(synced, [b'b'], -1, os.RWF_SYNC)",
+            "pwritev2(file, b'b', 4096, RWF_DSYNC)",
+            "pwritev2(synced, b'b', -1, RWF_SYNC)",
             "os.sendfile(synced, source, 0, 1)",
-            "os.lseek(synced, 0, 0); os.copy_file_range(source, synced, 1, 0, 4096)",
+            "os.lseek(synced, 0, 0); copy_file_range(source, synced, 1, 4096)",
             "r, w = os.pipe(); threading.Timer(1, os.write, [w, b'b']).start(); os.splice(r, synced, 1)",
             "memory = mmap.mmap(file, 0); memory[4096] = 98; memory.flush(4096, 1)",
             "memory = mmap.mmap(file, 4096, offset=4096); memory[0] = 98; memory.flush()",
             "submit(WRITE, synced, b'b', 4096); results()",
-            "submit(WRITE, file, b'b', 4096, os.RWF_DSYNC); results()",
+            "submit(WRITE, file, b'b', 4096, RWF_DSYNC); results()",
         ):
             with self.subTest(script):
                 self.assertEqual(self.after("power", THREE_PAGES + script, FIRST_BYTES), "-b-")
@@ -331,7 +341,7 @@ print(submit(WRITE, 999, b"x"), submit(WRITE, os.open("f", 0), b"x"), submit(99,
 print(results(0), syscall(206, 0, ctypes.byref(ctypes.c_ulong())), syscall(209, 4096, 0, 0))
 lasts(0.05, results, 1, (0, 50_000_000))
 waiter = blocked(results)
-submit(WRITE, file, b"x", 0, os.RWF_DSYNC)
+submit(WRITE, file, b"x", 0, RWF_DSYNC)
 waiter.join()
 print(syscall(207, context), syscall(207, context))
 """

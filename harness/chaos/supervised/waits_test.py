@@ -218,7 +218,7 @@ wakes(word, 4, 1, 1, other, 0)
 wakes(other, 1, 9)
 wakes(other, 5, 1, 1, word, 1 << 28 | 3 << 12)
 print(word[0], futex(word, 0, 0))
-file = os.memfd_create("shared")
+file = syscall(319, b"shared", 0)  # memfd_create
 os.ftruncate(file, 4096)
 one, two = (ctypes.byref(ctypes.c_int.from_buffer(mmap.mmap(file, 4096))) for _ in range(2))
 waiter("shared", one)
