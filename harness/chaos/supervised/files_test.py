@@ -187,6 +187,23 @@ assert os.read(file, 1) == b"a"
             self.supervisor.start = start
             self.assertEqual(self.on(1, FIRST_BYTES), expected)
 
+    def test_a_short_write_inside_a_file_ends_with_a_sector(self):
+        self.on(1, "put('f', '-' * 4096)")
+        start = self.supervisor.start
+        self.supervisor.start = lambda *words: (
+            start(*words),
+            self.supervisor.send("fail", 1, "write", 1),
+        )
+        script = """
+file = os.open("f", os.O_RDWR)
+def ends(offsets):
+    writes = [(at, syscall(18, file, bytes(1500), 1500, at)) for at in offsets]
+    return sorted({at + size for at, size in writes if type(size) is int and size < 1500})
+print(ends([100] * 400))
+print(any(end % 512 for end in ends(range(4096, 200_000, 2048))))
+"""
+        self.assertEqual(self.on(1, script).splitlines(), ["[512, 1024, 1536]", "True"])
+
 
 class NamesTest(FilesCase):
     BEFORE = """

@@ -95,13 +95,13 @@ long WriteForAio(World& world, const Thread& thread, const iocb& block,
   }
   struct stat info{};
   const bool on_disk = IsRegularOnDisk(world, file, info);
-  long size = std::ssize(bytes);
-  if (on_disk) size = AdmitWrite(world, thread.machine(), info, size);
-  if (size <= 0) return size;
   const int flags = fcntl(file.get(), F_GETFL);
   const bool appends =
       (flags & O_APPEND) != 0 || (block.aio_rw_flags & RWF_APPEND) != 0;
   const off_t begin = appends ? info.st_size : block.aio_offset;
+  long size = std::ssize(bytes);
+  if (on_disk) size = AdmitWrite(world, thread.machine(), info, begin, size);
+  if (size <= 0) return size;
   size = pwrite(file.get(), bytes.data(), size, begin);
   if (size < 0) return -errno;
   if (!on_disk) return size;

@@ -162,7 +162,7 @@ Next Allocate(World& world, Thread& thread, PendingCall& /*call*/) {
   }
   const bool allocates = mode == 0 || mode == FALLOC_FL_ZERO_RANGE;
   if (allocates) {
-    const long result = AdmitWrite(world, thread.machine(), info, 1);
+    const long result = AdmitWrite(world, thread.machine(), info, 0, 1);
     if (result < 0) return Return(thread, result);
   }
   DurableData& data =
@@ -252,7 +252,8 @@ Next WriteToDisk(World& world, Thread& thread, PendingCall& call,
       can_be_short
           ? static_cast<long>(std::min<uint64_t>(thread.Argument(2), INT_MAX))
           : 1;
-  const long admitted = AdmitWrite(world, thread.machine(), info, asked);
+  const off_t begin = can_be_short ? EndOfWrite(thread, file, 0) : 0;
+  const long admitted = AdmitWrite(world, thread.machine(), info, begin, asked);
   if (admitted < 0) return Return(thread, admitted);
   DurableData& data =
       world.disk.NoteWrite(thread.machine(), info, RealTime(world, thread));

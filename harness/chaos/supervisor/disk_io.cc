@@ -4,6 +4,7 @@
 #include <cerrno>
 
 #include "harness/chaos/supervisor/calls.h"
+#include "harness/chaos/supervisor/durable_data.h"
 
 namespace harness::supervisor {
 namespace {
@@ -53,7 +54,8 @@ bool EndFlush(World& world, const Disk::Flush& flush) {
   return true;
 }
 
-long AdmitWrite(World& world, int machine, const struct stat& info, long size) {
+long AdmitWrite(World& world, int machine, const struct stat& info,
+                off_t offset, long size) {
   if (machine >= kFirstClient || size == 0) return size;
   DiskFaults& faults = world.disk_faults[machine];
   const DiskFile* const file = world.disk.Find(info.st_ino);
@@ -62,10 +64,18 @@ long AdmitWrite(World& world, int machine, const struct stat& info, long size) {
   Random random = ErrorStream(world, machine);
   if (random.Below(2) == 0) return size;
   if (size > 1 && random.Below(2) == 0) {
-    faults.is_full = true;
-    ReportDiskError(world, machine, "write_failed",
-                    "a write is short, and the next fails with ENOSPC");
-    return 1 + static_cast<long>(random.Below(size - 1));
+    long admitted = 1 + static_cast<long>(random.Below(size - 1));
+    // A limit can stop a file's growth at any byte. Inside a file, Linux lacks
+    // only whole blocks, and a log in a preallocated file may rely on that.
+    if (offset >= 0 && offset < info.st_size - admitted) {
+      admitted -= (offset + admitted) % kSectorBytes;
+    }
+    if (admitted > 0) {
+      faults.is_full = true;
+      ReportDiskError(world, machine, "write_failed",
+                      "a write is short, and the next fails with ENOSPC");
+      return admitted;
+    }
   }
   const bool is_full = random.Below(2) == 0;
   ReportDiskError(

@@ -15,7 +15,6 @@ namespace {
 using PageMap = std::map<off_t, std::string>;
 
 constexpr off_t kPageBytes = 4096;
-constexpr off_t kSectorBytes = 512;  // A disk writes one wholly or not at all.
 
 off_t PageOf(off_t offset) { return offset - offset % kPageBytes; }
 

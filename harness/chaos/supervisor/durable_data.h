@@ -14,6 +14,8 @@
 
 namespace harness::supervisor {
 
+constexpr off_t kSectorBytes = 512;  // A disk writes one wholly or not at all.
+
 inline constexpr off_t kEndOfFile = std::numeric_limits<off_t>::max() / 2;
 
 // The bytes [begin, end) of a file.
