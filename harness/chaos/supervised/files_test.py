@@ -81,11 +81,13 @@ class FilesCase(linux_case.LinuxCase):
         super().setUp()
         self.boot()
 
-    def on(self, machine, script):
-        """Runs a script to its end, and returns its output."""
+    def on(self, machine, script, failing=None):
+        """Runs a script to its end, and returns its output. `failing` is "write" or "flush"."""
         supervisor, streams = self.supervisor, {"stdout": "", "stderr": "", "exit": ""}
         command = linux_case.python(HELPERS + script, native=False)
         supervisor.start(machine, machine, (command, ["PATH=/usr/bin:/bin"]))
+        if failing:
+            supervisor.send("fail", machine, failing, 1)
         deadline = supervisor.now + 1000 * SECOND
         while not streams["exit"] and supervisor.now < deadline:
             for event in supervisor.query("run", deadline):
@@ -178,22 +180,11 @@ assert os.read(file, 1) == b"a"
 """
         for again, expected in ("pass", "-"), ("os.pwrite(file, b'a', 0)", "a"):
             self.on(1, "put('f', '-')")
-            start = self.supervisor.start
-            self.supervisor.start = lambda *words, start=start: (
-                start(*words),
-                self.supervisor.send("fail", 1, "flush", 1),
-            )
-            self.on(1, script.format(again, again))
-            self.supervisor.start = start
+            self.on(1, script.format(again, again), failing="flush")
             self.assertEqual(self.on(1, FIRST_BYTES), expected)
 
     def test_a_short_write_inside_a_file_ends_with_a_sector(self):
         self.on(1, "put('f', '-' * 4096)")
-        start = self.supervisor.start
-        self.supervisor.start = lambda *words: (
-            start(*words),
-            self.supervisor.send("fail", 1, "write", 1),
-        )
         script = """
 file = os.open("f", os.O_RDWR)
 def ends(offsets):
@@ -202,7 +193,8 @@ def ends(offsets):
 print(ends([100] * 400))
 print(any(end % 512 for end in ends(range(4096, 200_000, 2048))))
 """
-        self.assertEqual(self.on(1, script).splitlines(), ["[512, 1024, 1536]", "True"])
+        output = self.on(1, script, failing="write")
+        self.assertEqual(output.splitlines(), ["[512, 1024, 1536]", "True"])
 
 
 class NamesTest(FilesCase):
