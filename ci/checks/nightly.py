@@ -224,6 +224,8 @@ TIERS = {"nightly": {
                            "ThreadSanitizer", 10),
     "canary": Part(once("ci/campaign", "canary"),
                    "check that a campaign finds a mutant"),
+    "optimized": Part(lambda _: test("opt", "//harness/run:golden_test"),
+                      "the build of campaigns gives the stored fingerprints"),
     "unit-bugs": Part(once("ci/hunt", "--tests"),
                       "each test that a mutant names fails on that mutant"),
     "embedders": Part(embedders, "programs build with the installed libraries"),
