@@ -314,7 +314,7 @@ TIERS = {"nightly": {
     "control": Part(once(MODULE, "harness.mutation.subject_control", "--seed", str(int(time.time()))),
                     "this library and its mutants through the subject protocol"),
     "mutants": Part(
-        # 3 standard errors below the lower bounds of docs/benchmarks.md.
+        # At least 3 standard errors below the shares in docs/benchmarks.md.
         lambda _: each(*(("ci/hunt", "--random", "100", "--floor", floor, path) for path, floor in (
             ("raft/core", "50"), ("raft/durable", "42"), ("raft/cluster/node", "35")))),
         "100 random mutants of each of 3 modules, from a fresh seed", limit=LONG,
