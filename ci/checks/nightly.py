@@ -228,6 +228,7 @@ TIERS = {"nightly": {
                       "the build of campaigns gives the stored fingerprints"),
     "unit-bugs": Part(once("ci/hunt", "--tests"),
                       "each test that a mutant names fails on that mutant"),
+    "patches": Part(once(MODULE, "ci.checks.mutant_builds_test"), "every mutant compiles"),
     "embedders": Part(embedders, "programs build with the installed libraries"),
     "decoders": Part(timed("ci/fuzz", *DECODERS, "--share"),
                      "fuzz the readers of messages, logs and snapshots", 2, output="out/fuzz"),
