@@ -252,7 +252,11 @@ Next WriteToDisk(World& world, Thread& thread, PendingCall& call,
       can_be_short
           ? static_cast<long>(std::min<uint64_t>(thread.Argument(2), INT_MAX))
           : 1;
-  const off_t begin = can_be_short ? EndOfWrite(thread, file, 0) : 0;
+  // Only a short write needs its offset, which costs three system calls.
+  const off_t begin =
+      can_be_short && world.disk_faults[thread.machine()].fails_writes
+          ? EndOfWrite(thread, file, 0)
+          : 0;
   const long admitted = AdmitWrite(world, thread.machine(), info, begin, asked);
   if (admitted < 0) return Return(thread, admitted);
   DurableData& data =
