@@ -63,7 +63,8 @@ class RefreshTest(unittest.TestCase):
                      "docs/faults.md", "docs/goals.md", "docs/settings.md",
                      "corpus/compat/0.4.0/traces/none",
                      "corpus/compat/0.5.0/traces/none", "corpus/compat/0.6.0/traces/none",
-                     "corpus/compat/0.7.0/traces/none", "corpus/compat/0.8.0/traces/none"):
+                     "corpus/compat/0.7.0/traces/none", "corpus/compat/0.8.0/traces/none",
+                     "corpus/compat/0.9.0/traces/none"):
             cls.write(name, "")
         cls.call("git", "init")
         cls.commit()

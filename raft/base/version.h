@@ -7,6 +7,6 @@ namespace raft {
 
 // Major, minor and patch, as semver.org has them. docs/compatibility.md lists
 // what a new version keeps.
-inline constexpr std::string_view kVersion = "0.9.0";
+inline constexpr std::string_view kVersion = "0.10.0";
 
 }  // namespace raft

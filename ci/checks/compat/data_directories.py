@@ -10,6 +10,7 @@ from ci.checks.compat.cluster import (
     INITIAL_MEMBERS,
     RAFTEXAMPLE,
     Cluster,
+    Response,
     require,
 )
 from raft.example.kv_server.processes import await_that
@@ -34,6 +35,7 @@ BINARY_PAIRS = {b"\xff\xfe": bytes(range(256)), b"%FF%00": b"\x00"}
 # in the logs.
 PARTS = {b"snapshot": 7, b"log": 8}
 LONG = b"too long to be its own tag " * 50
+SECRET = b"a value that was deleted"
 # A key, its earlier value, and the method, condition and status of a write.
 CONDITIONAL_WRITES = (
     (b"any", b"old", "PUT", "If-Match: *", 204),
@@ -54,12 +56,21 @@ def pairs_of(part: bytes, release: str, raftexample: bool) -> dict[bytes, bytes]
             if key != b"a%2Fb" or release == "0.3.0"}
 
 
-def session_write(cluster: Cluster, member: int, part: bytes) -> int:
+def session_write(cluster: Cluster, member: int, part: bytes,
+                  position: tuple[str, ...] = ("Client-Since: 1",)) -> int:
     """Creates a key. A repetition gets 412 unless the session is remembered."""
     return cluster.request(
         member, "PUT", b"/-/kv/%s/session" % part, b"created",
         ("If-None-Match: *", f"Client-Id: {PARTS[part]}",
-         "Client-Sequence: 1")).status
+         "Client-Sequence: 1", *position)).status
+
+
+def writes_that_meet_a_secret(cluster: Cluster, member: int, part: bytes) -> list[Response]:
+    """A refused put and a delete, each of a client whose session begins at sequence 2."""
+    return [cluster.request(member, method, b"/-/kv/%s/secret" % part, b"", (
+        condition, f"Client-Id: {PARTS[part]}{number}", "Client-Sequence: 2", "Client-Since: 1"))
+        for number, (method, condition) in enumerate((("PUT", "If-None-Match: *"),
+                                                      ("DELETE", "If-Match: *")))]
 
 
 def put(cluster: Cluster, target: bytes, value: bytes, member: int = 2) -> int:
@@ -85,11 +96,16 @@ def write_part(cluster: Cluster, part: bytes, release: str,
     if releases.has_ids(release):
         write_conditionally(cluster, part)
     if not raftexample:
-        require(session_write(cluster, 2, part) == 204, "the session's write "
-                                                        "failed")
+        require(session_write(cluster, 2, part, position=()) == 204,
+                "the session's write failed")
         put(cluster, b"/-/kv/deleted", b"value")
         require(cluster.request(2, "DELETE", b"/-/kv/deleted").status == 204,
                 "the delete failed")
+    if releases.has_session_positions(release):
+        await_that("the log checks sessions", lambda: cluster.status(2)["checks_sessions"])
+        put(cluster, b"/-/kv/%s/secret" % part, SECRET)
+        statuses = [one.status for one in writes_that_meet_a_secret(cluster, 2, part)]
+        require(statuses == [412, 204], f"the sessions' writes got {statuses}")
 
 
 def fill(cluster: Cluster, release: str, raftexample: bool) -> None:
@@ -131,7 +147,8 @@ def identity(cluster: Cluster, member: int) -> dict[str, object]:
 def write(server: pathlib.Path, folder: pathlib.Path, release: str,
           raftexample: bool = False) -> None:
     """Writes the members' files, `contents.json` and any backup into `folder`."""
-    flags = ("--snapshot-every", str(SNAPSHOT_EVERY),
+    every = SNAPSHOT_EVERY + 10 * releases.has_session_positions(release)
+    flags = ("--snapshot-every", str(every),
              *(RAFTEXAMPLE if raftexample else ()),
              *(("--lease-reads",) if release == "0.5.0" else ()))
     with Cluster(server, folder, flags) as cluster:

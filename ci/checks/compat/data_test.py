@@ -187,6 +187,16 @@ class Release080Test(Release040Test):
     release = "0.8.0"
 
 
+class Release090Test(Release040Test):
+    release = "0.9.0"
+
+    def test_a_session_with_a_position_answers_its_retry(self):
+        self.launch_all()
+        for part in PARTS:
+            retries = data_directories.writes_that_meet_a_secret(self.cluster, 2, part)
+            self.assertEqual([one.status for one in retries], [412, 204])
+
+
 if __name__ == "__main__":
     namespace.enter()
     unittest.main()

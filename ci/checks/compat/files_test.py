@@ -23,7 +23,7 @@ from harness.chaos.supervised import trace as chaos_traces
 from harness.chaos.supervised.description import Description
 from harness.support.paths import ROOT
 
-V3, V4, V5, V6, V7, V8 = (FIXTURES[f"0.{minor}.0"] for minor in range(3, 9))
+V3, V4, V5, V6, V7, V8, V9 = (FIXTURES[f"0.{minor}.0"] for minor in range(3, 10))
 
 # Larger models are parsed and started, but not explored to the end.
 STATES_MAX = 80_000
@@ -138,7 +138,7 @@ class FilesTest(unittest.TestCase):
 
     def test_logs_are_intact(self):
         for folder in (V3 / "data", V3 / "data_raftexample", V4 / "data", V5 / "data",
-                       V6 / "data", V7 / "data", V8 / "data"):
+                       V6 / "data", V7 / "data", V8 / "data", V9 / "data"):
             done = self.raftproof(0, "wal", folder, "--json")
             logs = [json.loads(line) for line in done.stdout.splitlines()]
             self.assertEqual([(log["verdict"], log["unread"]) for log in logs],
@@ -204,6 +204,12 @@ class FilesTest(unittest.TestCase):
                 self.assertEqual(grown["violations"], violations)
                 self.assertEqual(len(grown["campaigns"]), 2)
                 self.assertFalse((store / "damaged").exists())
+
+    def test_a_fixed_violation_stays_fixed_and_an_open_one_open(self):
+        store, _ = self.open_store(V9 / "campaign")
+        rows = campaign_store.report(self.programs, store)["falls"]
+        self.assertEqual({row["name"]: row["state"] for row in rows},
+                         json.loads((V9 / "campaign/states.json").read_text()))
 
     def test_the_violations_of_campaign_stores_stay_known(self):
         """More seeds of the stored campaign find them again, as known."""

@@ -7,7 +7,7 @@ its kv_server and raftproof, and from 0.4.0 on with broken_bank of
 //harness/node_sim/example. Release 0.5.0 also needs the embedder of
 corpus/compat/0.5.0/examples, and later ones also raftproof_server and the
 throwing_counter of corpus/compat/0.6.0/examples. Release 0.8.0 needs
-raftproof_supervisor. OUT must not exist.
+raftproof_supervisor, and 0.9.0 planted_raftproof. OUT must not exist.
 
 A release gets only the fixtures that the earlier ones lack.
 """
@@ -36,6 +36,7 @@ MODELS = ("async_crash", "check_quorum_write", "disk_crash", "elect", "joint",
 CAMPAIGN_OPTIONS = ("--engines", "swarm", "--runs", "100", "--set=reuse_ids=1",
                     "--set=nodes=3", "--set=drive=0", "--set=spares=0",
                     "--set=learners=0")
+MUTANT_OPTIONS = ("--engines", "swarm", "--set=nodes=3", "--set=drive=0")
 GUIDED_OPTIONS = ("--engines", "guided,node", "--runs", "40", "--set=nodes=3")
 COUNTER_OPTIONS = ("--runs", "40", "--set=nodes=3")
 # The state counts of this commit's models are from an older semantics.
@@ -247,8 +248,23 @@ def write_0_8_0(programs: Programs, scratch: pathlib.Path, out: pathlib.Path) ->
     write_campaign(programs, scratch, out / "campaign", *CAMPAIGN_OPTIONS)
 
 
+def write_0_9_0(programs: Programs, scratch: pathlib.Path, out: pathlib.Path) -> None:
+    write_violation(programs, scratch, out / "traces/bank", "broken_bank", "--nodes", 3)
+    (scratch / "planted_raftproof").symlink_to(programs.path("planted_raftproof"))
+    run_campaign(programs, scratch, "campaign", *MUTANT_OPTIONS, "--runs", 20,
+                 program="planted_raftproof")
+    run_campaign(programs, scratch, "campaign", *MUTANT_OPTIONS, "--for", "5s", code=0)
+    write_campaign(programs, scratch, out / "campaign", *CAMPAIGN_OPTIONS)
+    rows = campaign_store.report(programs, scratch / "campaign")["falls"]
+    states = {row["name"]: row["state"] for row in rows}
+    require("fixed" in states.values() and len(set(states.values())) > 1,
+            f"the store needs a fixed and an open violation, but has {states}")
+    (out / "campaign/states.json").write_text(json.dumps(states, indent=1) + "\n")
+
+
 WRITERS = {"0.3.0": write_0_3_0, "0.4.0": write_0_4_0, "0.5.0": write_0_5_0,
-           "0.6.0": write_0_6_0, "0.7.0": write_0_7_0, "0.8.0": write_0_8_0}
+           "0.6.0": write_0_6_0, "0.7.0": write_0_7_0, "0.8.0": write_0_8_0,
+           "0.9.0": write_0_9_0}
 
 
 def generate(programs: Programs, scratch: pathlib.Path, out: pathlib.Path,
