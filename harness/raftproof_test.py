@@ -45,7 +45,7 @@ def falling():
     """Returns a short trace under which something falls."""
     out = TEMPORARY / "falling"
     if not out.exists():
-        raftproof("run", "--set", "reuse_ids=1", "--until-violation",
+        raftproof("run", "--set", "reuse_ids=1", "--seed", "33", "--until-violation",
                   "--no-minimize", "--out", out)
     trace, = set(out.glob("*.textproto")) - set(out.glob("*.min.textproto"))
     return trace

@@ -50,7 +50,8 @@ constexpr auto kNodeInvariants = std::to_array<Invariant>({
      "Unless its caller has waived that, a leader appends a membership change "
      "only after each promoted learner and a quorum of the new voters have "
      "responded since the request, and have acknowledged all that was "
-     "committed then. A single voter may add a second.",
+     "committed then. A change that gives up a healthy voter leaves a healthy "
+     "quorum.",
      nullptr, 0, Topic::kMembership, Level::kBlackBox},
     {"foreign_peers_are_refused",
      "A node accepts no message from a member of another cluster.", nullptr, 0,

@@ -280,7 +280,7 @@ TIERS = {"nightly": {
     "gcc": Part(lambda _: test("gcc", "//..."), "all tests compiled by gcc",
                 limit=LONG),
     "interop": Part(histories, "log compatibility with etcd (ci/interop)", 20),
-    "upgrade": Part(once(MODULE, "ci.checks.compat.upgrade_command"), "a rolling upgrade from each release since 0.6.0",
+    "upgrade": Part(once(MODULE, "ci.checks.compat.upgrade_command"), "a rolling upgrade from the last release",
                     output="out/upgrade"),
     "package": Part(package, "build the tarball and the .deb, and test them "
                     "without the checkout", output="out/package"),

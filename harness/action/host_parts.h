@@ -93,12 +93,21 @@ class WorkloadHost : public Host {
   virtual CallCounts CountCalls(raft::NodeId id) const = 0;
   // True if the member has a directory id that the committed log lacks.
   virtual bool LacksPublishedId(raft::NodeId id) const = 0;
+  // True if the node's disk has less room than the log part of the reserve and
+  // the margin need (docs/operations.md). REQUIRES: the same.
+  virtual bool LacksSpace(raft::NodeId id) const = 0;
   // True if a client can send the write again without applying it twice.
   // REQUIRES: the same.
   virtual bool MayRepeat(uint64_t command) const = 0;
   // Null for the library's own workloads. REQUIRES: the same.
   virtual const ReturnedResults* results() const = 0;
   virtual ChunkCounts chunks() const = 0;
+  // The membership after the last change that has returned with the promise
+  // that its quorum suffices. Null without one, or if a log has had a later
+  // change.
+  virtual const raft::ConfState* promised_members() const = 0;
+  // True if the run's disks may stay full, and its nodes then refuse writes.
+  virtual bool RefusesOnFullDisks() const = 0;
   // Of all nodes together. REQUIRES: no other copy of the world has continued.
   virtual FileSiteCounts file_sites() const = 0;
   // After a violation: runs that may repeat it without a cluster.
@@ -130,6 +139,12 @@ inline std::vector<std::string> InputsOf(const World& world) {
 inline FileSiteCounts FileSitesOf(const World& world) {
   const WorkloadHost* const host = WorkloadOf(world);
   return host == nullptr ? FileSiteCounts() : host->file_sites();
+}
+
+// Null except for threaded nodes.
+inline const raft::ConfState* PromisedMembersOf(const World& world) {
+  const WorkloadHost* const host = WorkloadOf(world);
+  return host == nullptr ? nullptr : host->promised_members();
 }
 
 // Null without a user's state machine.

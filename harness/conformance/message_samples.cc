@@ -49,6 +49,7 @@ std::vector<raft::Message> NodeSamples(raft::NodeId from, raft::NodeId to) {
           heartbeat,
           response,
           raft::MessageOfDigest({Wide(2), Wide(3), Wide(4), true}, from, to),
+          raft::MessageOfCompletion({Wide(2), true}, from, to),
           snapshot,
           chunk,
           raft::ChunkReplyMessage({raft::ChunkReply::Kind::kContinue, Wide(2),

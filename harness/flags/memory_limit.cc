@@ -9,18 +9,19 @@
 #include <string>
 #include <string_view>
 
+#include "raft/example/kv_server/cgroup/cgroup_memory.h"
+
 namespace harness {
 namespace {
 
 constexpr uint64_t kUnlimited = std::numeric_limits<uint64_t>::max();
 
-// The number behind `label` in a file of the kernel's; an empty label means the
-// first word.
+// The number behind `label` in a file of the kernel's.
 std::optional<uint64_t> KernelNumber(const std::filesystem::path& path,
-                                     std::string_view label = "") {
+                                     std::string_view label) {
   std::ifstream file(path);
   std::string word;
-  while (!label.empty() && file >> word && word != label) {
+  while (file >> word && word != label) {
   }
   uint64_t number = 0;
   return file >> number ? std::optional(number) : std::nullopt;
@@ -32,29 +33,6 @@ uint64_t OwnBytes(std::string_view label) {
 
 uint64_t Difference(uint64_t limit, uint64_t used) {
   return limit - std::min(limit, used);
-}
-
-uint64_t AvailableInCgroups() {
-  uint64_t available = kUnlimited;
-  std::ifstream groups("/proc/self/cgroup");
-  for (std::string line; std::getline(groups, line);) {
-    const bool is_v2 = line.starts_with("0::");
-    if (!is_v2 && !line.contains(":memory:")) continue;
-    const std::string root = is_v2 ? "/sys/fs/cgroup" : "/sys/fs/cgroup/memory";
-    for (std::filesystem::path group = line.substr(line.rfind(':') + 1);;
-         group = group.parent_path()) {
-      const std::filesystem::path folder = root + group.string();
-      // The page cache counts against the limit, but can be reclaimed.
-      const auto used =
-          KernelNumber(folder / "memory.stat", is_v2 ? "anon" : "total_rss");
-      if (const auto limit = KernelNumber(
-              folder / (is_v2 ? "memory.max" : "memory.limit_in_bytes"))) {
-        available = std::min(available, Difference(*limit, used.value_or(0)));
-      }
-      if (!group.has_relative_path()) break;
-    }
-  }
-  return available;
 }
 
 uint64_t SoftLimit(int resource) {
@@ -74,7 +52,8 @@ void LimitMemory(std::optional<uint64_t> bytes) {
     if (!free) return;
     const uint64_t swap =
         KernelNumber("/proc/meminfo", "SwapFree:").value_or(0);
-    bytes = own + std::min((*free + swap) << 10, AvailableInCgroups());
+    bytes =
+        own + std::min((*free + swap) << 10, kv::ReadCgroupMemory().available);
   }
   rlimit limit = {};
   if (getrlimit(RLIMIT_DATA, &limit) != 0 || limit.rlim_cur <= *bytes) return;
@@ -92,7 +71,7 @@ uint64_t MemoryLeft() {
 }
 
 uint64_t MemoryLeftInContainer() {
-  return std::min(MemoryLeft(), AvailableInCgroups());
+  return std::min(MemoryLeft(), kv::ReadCgroupMemory().available);
 }
 
 }  // namespace harness

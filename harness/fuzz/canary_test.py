@@ -86,7 +86,7 @@ def main():
     check(runs >= int(RUNS), "the fuzzer has used its executions")
     check(run(SOUND, *OPTIONS, "--actions=20000")[0] < 30, "--actions ends it")
 
-    inputs = kept("fixed", "--set=nodes=5", "--no-settle", "--no-sieve")
+    inputs = kept("fixed", "--set=nodes=5", "--no-settle")
     check(len(inputs) > 20, "inputs are kept")
     check(all("nodes=5" in text and "liveness" not in text for text in inputs),
           "the flags hold for every input")

@@ -54,7 +54,7 @@ raft::Result<void> Take(std::string_view argument, FuzzFlags& flags) {
     flags.report = true;
   } else if (argument.starts_with(kSet)) {
     flags.set.emplace_back(argument.substr(kSet.size()));
-  } else if (argument != "--no-sieve") {
+  } else {
     return raft::Fail(raft::ErrorCode::kBadConfig,
                       fmt::format("unknown flag {}", argument));
   }

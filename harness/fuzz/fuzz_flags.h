@@ -5,7 +5,6 @@
 //   --no-settle         only schedules without a settle phase: more of them,
 //                       and nothing is asked of progress
 //   --no-shapes         code coverage only, without the coverage goals
-//   --no-sieve          has no effect
 //   --actions=N         stop after N actions of new inputs
 //   --replay-ms=N       skip the rest of the corpus after N milliseconds
 //   --report            at the end, or when something falls, one line:

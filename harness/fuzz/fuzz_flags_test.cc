@@ -93,7 +93,6 @@ TEST(FuzzFlags, RefuseWhatTheyDoNotKnow) {
   };
   EXPECT_EQ(error("--shape"), "unknown flag --shape");
   EXPECT_EQ(error("--actions=x"), "--actions must be a number above 0");
-  EXPECT_EQ(error("--no-sieve"), "none");
 }
 
 TEST(FuzzFlags, TakeTheSettlePhaseAwayOnlyIfAsked) {

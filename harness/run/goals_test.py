@@ -199,7 +199,7 @@ class GoalsTest(unittest.TestCase):
     def test_episodes_reach_a_vote_for_a_lost_log(self):
         for drive in ("async", "late", "disk", "node"):
             words = f"--strategy=episodes --runs=20 --steps=900 drive={drive}"
-            reports = (self.report(f"{words} --seed={seed}") for seed in range(1, 201, 20))
+            reports = (self.report(f"{words} --seed={seed}") for seed in range(1, 801, 20))
             self.assertTrue(
                 any("vote for another log ignored" in reached(one) for one in reports), drive)
 

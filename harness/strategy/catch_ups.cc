@@ -210,7 +210,8 @@ void CatchUpScenario::Strike(const Aim& aim, const World& world, Action next) {
       steps_.insert(steps_.begin(), 1 + random_.Below(3), {Operation::kWrite});
       break;
     case TransferFault::kUnreadableSnapshot:
-      Inject(leader_, NodeFault::kUnreadableSnapshot);
+      Inject(leader_, OneIn(2) ? NodeFault::kUnreadableSnapshot
+                               : NodeFault::kMissingSnapshot);
       break;
     case TransferFault::kRottedSnapshot:
       Inject(leader_, NodeFault::kRottedSnapshot);

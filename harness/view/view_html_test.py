@@ -122,7 +122,7 @@ class ViewTest(page_case.PageCase):
         folder = pathlib.Path(self.scratch, "found")
         run = subprocess.run(
             [page_case.RAFTPROOF, "run", "--set", "reuse_ids=1", "--until-violation",
-             "--out", folder], capture_output=True, text=True)
+             "--seed", "33", "--out", folder], capture_output=True, text=True)
         self.assertEqual(run.returncode, 1, run.stderr)
         trace, = folder.glob("*.min.textproto")
         invariant = trace.name.rsplit("-", 1)[0]

@@ -38,6 +38,8 @@ const NodeMessageWords* FindNodeMessage(const ShownMessage& message) {
       {kReceipts, "Receipt", "receipt"},
       {kRefusal, "Refusal", "refusal of a proposal"},
       {kDigest, "Digest {}", "state digest of entry {}"},
+      {kCompletion, "Completion {}",
+       "message on the completion of the membership change at entry {}"},
       {kChunk, "Chunk byte {}", "snapshot chunk at byte offset {} (term {})"},
       {kChunkReply, "ChunkResp byte {}",
        "reply to the snapshot chunk at byte offset {} (term {}; {})"},

@@ -208,7 +208,7 @@ class ProceduresTest(unittest.TestCase):
         self.assertIn("snap/damaged-", cluster.log(best).read_text())
 
     def start_with_a_snapshot(self):
-        cluster = self.start(1, "--snapshot-every", "8")
+        cluster = self.start(1, "--snapshot-every", "10")
         self.write()
         await_that("a snapshot", lambda: cluster.status(1)["snapshot"])
         self.write()
@@ -377,25 +377,34 @@ class ProceduresTest(unittest.TestCase):
         self.assert_cluster(1, 2, 3)
 
     def mistype_second_member(self):
-        cluster = self.start(1)
+        cluster = self.start(1, "--compat", "raftexample")
         self.kv("add", 2, cluster.add_ports(2))
         self.complaint(1, "missing: member 2")
         self.assertEqual(cluster.ask(1, "PUT", "/refused", b"")[0], 503)
         cluster.kill(1)
         return cluster
 
-    @follows("A mistyped second member")
-    def test_correct_a_mistyped_member(self):
+    @follows("Adding a second member")
+    def test_correct_a_mistyped_second_member(self):
+        cluster = self.start(1)
+        self.kv("add", 2, cluster.add_ports(2))
+        self.write()
+        self.kv("update", 2, cluster.add_ports(2))
+        cluster.start(2, "--join")
+        await_that("the promotion", lambda: b"learner" not in cluster.retry("GET", "/-/members")[2])
+        self.assert_cluster(1, 2)
+
+    def test_correct_a_mistyped_voter(self):
         cluster = self.mistype_second_member()
-        url = cluster.add_ports(2)
+        cluster.add_ports(2)
         cluster.start(1)
         cluster.start(2, "--join")
         self.assert_all_keys()
-        self.kv("update", 2, url, "--force")
-        self.assert_cluster(1, 2)
 
     def test_force_a_mistyped_member_out(self):
-        self.mistype_second_member().start(1, FORCE)
+        cluster = self.mistype_second_member()
+        cluster.flags = list(QUICK)
+        cluster.start(1, FORCE)
         self.assert_cluster(1)
 
     def assert_no_empty_cluster(self):

@@ -491,6 +491,7 @@
 {"loop_applying-1", "entry {} {} a membership change"},
 {"loop_applying-2", "came with"},
 {"loop_applying-3", "came without"},
+{"apply_pipeline-1", "entry {} is applied, but the log has the commit index {}"},
 {"loop_applying-4", "apply completed with no batch pending"},
 {"loop_applying-5", "{} results for {} entries"},
 {"loop_applying-7", "restore completed with no snapshot pending"},

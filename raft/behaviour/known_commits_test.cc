@@ -198,6 +198,38 @@ TEST(KnownCommits, ALearnerThatDoesNotKnowOfItsPromotionCanLead) {
   }
 }
 
+// Node 3 has led. Node 2 knows that its removal is committed. Node 1 has the
+// longer log, but does not, and would need the vote of node 3 or 4.
+TEST(KnownCommits, AVoterWithAPendingChangeLearnsOfItsCommit) {
+  Cluster cluster(4);
+  cluster.Campaign(3);
+  const Index change = cluster[3].core().log().LastIndex() + 1;
+  cluster.passes = [&](const Message& message) {
+    if (message.to == 1) return message.commit < change;
+    return message.to != 3 && message.index < change;
+  };
+  ASSERT_TRUE(
+      cluster.Change(3, Change(ConfChangeType::kRemoveNode, 3)).has_value());
+  ASSERT_TRUE(cluster.Propose(3).has_value());
+  cluster.passes = [](const Message&) { return false; };
+  cluster.Step({.type = kHeartbeat,
+                .to = 2,
+                .from = 3,
+                .term = cluster[3].core().term(),
+                .commit = change});
+  ASSERT_FALSE(cluster[2].core().tracker().voters().Contains(3));
+  ASSERT_TRUE(cluster[1].core().tracker().voters().Contains(3));
+  ASSERT_EQ(cluster[1].core().log().LastIndex(), change + 1);
+
+  cluster.Recover();
+  cluster.Isolate(3);
+  cluster.Isolate(4);
+  cluster.Campaign(2);
+  EXPECT_FALSE(cluster[1].core().tracker().voters().Contains(3));
+  cluster.Campaign(1);
+  EXPECT_EQ(cluster[1].core().role(), Role::kLeader);
+}
+
 // Node 4 has led, removed itself, and has one entry more than the others; node
 // 1 has not heard that its removal is committed, and node 2 is down.
 TEST(KnownCommits, ARemovedNodeThatHasMoreTellsOfItsRemoval) {

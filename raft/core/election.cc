@@ -170,7 +170,9 @@ void Raft::AnswerVote(const Message& message) {
   answer.reject = !granted;
   if (!granted) {
     // Once: the request that this leads to says itself what is committed.
-    if (!Promotable() && !ClaimsCommit(message)) ClaimCommit(answer);
+    if (!ClaimsCommit(message) && (!Promotable() || HasUncommittedChange())) {
+      ClaimCommit(answer);
+    }
     YieldTo(message);
     return;
   }

@@ -37,6 +37,15 @@ void Raft::CommitAllButTheLastChange() {
   log_.CommitTo(before);
 }
 
+bool Raft::HasUncommittedChange() const {
+  bool found = false;
+  ScanChanges(log_.LastIndex(), [&](Index index) {
+    found = index > log_.committed();
+    return !found;
+  });
+  return found;
+}
+
 // The node with the longest log can be one that does not campaign: it has not
 // applied its promotion yet, or has applied its removal. Where others, who know
 // more or less, need its vote, it refuses them, and nobody leads who could tell
@@ -45,6 +54,10 @@ void Raft::CommitAllButTheLastChange() {
 // claims that. Who has the entry that is claimed has all before it (log
 // matching, Raft paper §5.3), and may take them for committed
 // (corpus/traces/commits_are_not_claimed.textproto).
+//
+// A voter with an uncommitted change in its log claims too. It may campaign in
+// vain under a membership whose quorum is gone, while the refused candidate
+// knows that the change is committed.
 //
 // The index travels as the commit index, and the term of its entry as the
 // context.

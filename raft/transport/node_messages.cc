@@ -11,6 +11,7 @@ namespace {
 
 // Every release, and etcd, drops a local message that comes from a peer.
 constexpr MessageType kDigestType = MessageType::kCheckQuorum;
+constexpr MessageType kCompletionType = MessageType::kBeat;
 constexpr size_t kStampWordBytes = sizeof(uint64_t);
 
 // The core never rejects a read, so it drops this.
@@ -38,6 +39,8 @@ MessageKind KindOf(const Message& message) {
       return MessageKind::kHeartbeatResponse;
     case kDigestType:
       return MessageKind::kDigest;
+    case kCompletionType:
+      return MessageKind::kCompletion;
     case MessageType::kSnap:
       return ChunkIn(message) ? MessageKind::kChunk : MessageKind::kSnapshot;
     case MessageType::kSnapStatus:
@@ -71,6 +74,8 @@ std::string_view Name(MessageKind kind) {
       return "snapshot chunk";
     case MessageKind::kChunkReply:
       return "reply to a snapshot chunk";
+    case MessageKind::kCompletion:
+      return "completion of a membership change";
     case MessageKind::kInvalid:
       break;
   }
@@ -165,6 +170,21 @@ std::optional<DigestMessage> DigestIn(const Message& message) {
                        .scheme = message.log_term,
                        .value = message.reject_hint,
                        .is_reply = message.reject};
+}
+
+Message MessageOfCompletion(const CompletionMessage& completion, NodeId from,
+                            NodeId to) {
+  return {.type = kCompletionType,
+          .reject = completion.is_response,
+          .to = to,
+          .from = from,
+          .index = completion.index};
+}
+
+std::optional<CompletionMessage> CompletionIn(const Message& message) {
+  if (message.type != kCompletionType) return std::nullopt;
+  return CompletionMessage{.index = message.index,
+                           .is_response = message.reject};
 }
 
 void AddSnapshotIds(SnapshotIds ids, Message& snapshot) {

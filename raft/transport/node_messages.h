@@ -1,8 +1,8 @@
 // The messages and fields that raft::Node adds to those of the core.
 //
-// They travel in fields of Message that etcd and older releases ignore, so a
-// transport must carry every field of every type. Only this module knows which
-// field holds which value; docs/formats.md lists them.
+// They travel in fields of Message that etcd ignores, so a transport must carry
+// every field of every type. Only this module knows which field holds which
+// value; docs/formats.md lists them.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@ namespace raft {
 
 // What a message from a peer means to a node.
 enum class MessageKind : uint8_t {
-  kCore,               // The node adds nothing to it.
+  kCore,               // A response to a candidate has a MemberCondition.
   kProposal,           // ProposalStamp, a refusal mark, ChangeWaivers.
   kReceipts,           // Receipts.
   kRefusal,            // ProposalRefusal.
@@ -27,6 +27,7 @@ enum class MessageKind : uint8_t {
   kSnapshot,           // SnapshotIds.
   kChunk,              // SnapshotChunk, SnapshotIds.
   kChunkReply,         // ChunkReply.
+  kCompletion,         // CompletionMessage.
   kInvalid,            // No peer sends it.
 };
 
@@ -95,29 +96,47 @@ struct ProposalRefusal {
 Message RefusalMessage(const ProposalRefusal& refusal, NodeId from, NodeId to);
 std::optional<ProposalRefusal> RefusalIn(const Message& message);
 
-// Heartbeats. etcd and older releases send the default values.
+// Heartbeats. etcd sends the default values.
 
 struct HeartbeatFields {
   bool sends_receipts = false;  // In this term.
   Index first_missing = 0;      // The first index that some member may lack.
+  // The leader answers a CompletionMessage. Release 0.9.0 does not.
+  bool completes_changes = false;
   friend bool operator==(const HeartbeatFields&,
                          const HeartbeatFields&) = default;
 };
 // A later release may use the other bits of `reject_hint`.
 inline HeartbeatFields HeartbeatFieldsIn(const Message& heartbeat) {
   return {.sends_receipts = (heartbeat.reject_hint & 1U) != 0,
-          .first_missing = heartbeat.log_term};
+          .first_missing = heartbeat.log_term,
+          .completes_changes = (heartbeat.reject_hint & 2U) != 0};
 }
 inline void SetFields(const HeartbeatFields& fields, Message& heartbeat) {
-  heartbeat.reject_hint = fields.sends_receipts ? 1 : 0;
+  heartbeat.reject_hint =
+      (fields.sends_receipts ? 1U : 0U) | (fields.completes_changes ? 2U : 0U);
   heartbeat.log_term = fields.first_missing;
+}
+
+// The bits of what a member reports of its health; 0 is healthy. Release 0.9.0
+// takes any value above 1 for kSlow.
+struct MemberCondition {
+  static constexpr uint64_t kUnfit = 1;  // It was lately sick.
+  static constexpr uint64_t kSlow = 2;   // A write takes an election timeout.
+  static constexpr uint64_t kLowOnSpace = 4;
+  static constexpr uint64_t kApplyStalled = 8;
+};
+// A new leader thus knows the condition of a quorum before its first proposal.
+inline uint64_t ConditionInVote(const Message& vote) { return vote.vote; }
+inline void AddConditionToVote(uint64_t condition, Message& vote) {
+  vote.vote = condition;
 }
 
 struct HeartbeatResponseFields {
   // The sender's lease promise: its ticks, and their length.
   uint64_t promised_ticks = 0;
   uint64_t tick_milliseconds = 0;
-  uint64_t condition = 0;  // 0 healthy, 1 unfit to lead, 2 or more slow.
+  uint64_t condition = 0;  // MemberCondition.
   Index applied = 0;
   // PeerTransport::BulkBytesFrom the leader, plus 1. 0: it is not counted.
   uint64_t bulk_report = 0;
@@ -150,6 +169,19 @@ struct DigestMessage {
 };
 Message MessageOfDigest(const DigestMessage& digest, NodeId from, NodeId to);
 std::optional<DigestMessage> DigestIn(const Message& message);
+
+// A request reports that its sender has durably applied the entry at `index`.
+// A response reports that every membership change up to `index` is complete
+// (raft/cluster/node/loop/change_completion.h).
+struct CompletionMessage {
+  Index index = 0;
+  bool is_response = false;
+  friend bool operator==(const CompletionMessage&,
+                         const CompletionMessage&) = default;
+};
+Message MessageOfCompletion(const CompletionMessage& completion, NodeId from,
+                            NodeId to);
+std::optional<CompletionMessage> CompletionIn(const Message& message);
 
 // Snapshots (Raft paper §7).
 
@@ -198,7 +230,7 @@ struct ChunkReply {
   friend bool operator==(const ChunkReply&, const ChunkReply&) = default;
 };
 
-// A chunk is a kSnap without a snapshot, which other versions ignore.
+// A chunk is a kSnap without a snapshot, which etcd ignores.
 Message ChunkMessage(const SnapshotChunk& chunk, NodeId to);
 Message ChunkReplyMessage(const ChunkReply& reply, NodeId from, NodeId to);
 // These return nothing for any other message, and for a malformed one.

@@ -49,6 +49,7 @@ void CheckMessage(const Message& message) {
   CheckKind(message, kReceipts, ReceiptsIn, ReceiptsMessage);
   CheckKind(message, kRefusal, RefusalIn, RefusalMessage);
   CheckKind(message, kDigest, DigestIn, MessageOfDigest);
+  CheckKind(message, kCompletion, CompletionIn, MessageOfCompletion);
   CheckKind(message, kChunkReply, ChunkReplyIn, ChunkReplyMessage);
   CheckKind(message, kChunk, ChunkIn,
             [](const SnapshotChunk& chunk, NodeId /*from*/, NodeId to) {

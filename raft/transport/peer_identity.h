@@ -12,22 +12,25 @@
 
 namespace raft {
 
-// The version that this release announces. A leader writes a new kind of entry
-// only after every member has announced a version that can apply it.
-inline constexpr uint64_t kPeerVersion = 2;
-// The first version with ids, library entries and snapshots in chunks.
-inline constexpr uint64_t kPeerVersionWithIds = 1;
+// The version that this release announces; 0.9.0 announces 2. A member writes a
+// new format only after every member has announced a version that can read it.
+inline constexpr uint64_t kPeerVersion = 3;
 
-// Whether a member's log has an entry of an elected leader. Release 0.4.0 does
-// not report it, nor does a member whose store keeps no ids.
+// The directory id of a member that starts on a volatile log with entries. The
+// log is a copy of the member's earlier one, whose id it has not kept. All
+// other directory ids are odd.
+inline constexpr uint64_t kCopiedDirectory = 2;
+
+// Whether a member's log has an entry of an elected leader. A peer that sends
+// no ids does not report it.
 enum class LogUse : uint8_t { kUnknown = 0, kUnused = 1, kUsed = 2 };
 
 // What member `from` tells member `to`. An id that is 0 is not known yet.
 struct PeerIdentity {
   NodeId from = kNone;
   NodeId to = kNone;
-  // 0: the peer sends no ids (Raftproof 0.3.0 or etcd), and only `from`, `to`
-  // and `cluster` are set.
+  // 0: the peer sends no ids (etcd, or IdentityMode::kOff), and only `from`,
+  // `to` and `cluster` are set.
   uint64_t version = 0;
   // The cluster id of the transport's protocol; 0 is a valid value.
   uint64_t cluster = 0;

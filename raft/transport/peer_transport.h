@@ -63,9 +63,9 @@ class PeerTransport : public Transport {
   // address is none; kStopped.
   virtual Result<void> SetMember(NodeId id, std::string_view address) = 0;
   // From now on `id` is removed: nothing is sent to it, and when it calls it
-  // hears that it was removed, until it is set again. Call it when the change
-  // is applied; a leader that removes itself or others may wait for a moment,
-  // so that they still hear of their removal.
+  // hears that it was removed, until it is set again. Call it once the change
+  // is applied and Glance::membership_complete is true, because the cluster may
+  // need the removed member's vote until then.
   virtual void RemoveMember(NodeId id) = 0;
   // Closes all connections, drops what was not sent, and returns when the
   // receiver will not be called any more. Waits for the call on the receiver

@@ -195,6 +195,14 @@ class Release090Test(Release040Test):
         for part in PARTS:
             retries = data_directories.writes_that_meet_a_secret(self.cluster, 2, part)
             self.assertEqual([one.status for one in retries], [412, 204])
+            self.assertNotIn("ETag", retries[0].headers)
+
+    def test_a_deleted_value_is_in_no_new_backup(self):
+        self.assertIn(data_directories.SECRET, (self.fixture / "backup").read_bytes())
+        self.launch_all()
+        backup = self.cluster.request(2, "GET", b"/-/backup")
+        self.assertEqual(backup.status, 200)
+        self.assertNotIn(data_directories.SECRET, backup.body)
 
 
 if __name__ == "__main__":

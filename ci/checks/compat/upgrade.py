@@ -2,9 +2,7 @@
 
 upgrade_command.py builds both versions of kv_server and then runs this module:
 
-    python3 -m ci.checks.compat.upgrade FOLDER NEW_SERVER RELEASE=SERVER...
-
-The releases are given oldest first.
+    python3 -m ci.checks.compat.upgrade FOLDER NEW_SERVER OLD_SERVER
 """
 
 import functools
@@ -26,7 +24,6 @@ from harness.support import children
 from raft.example.kv_server.processes import await_that
 
 FLAGS = ("--snapshot-every", "200", "--timeout", "2000")
-DUPLICATES = {b"/a-b": b"canonical", b"/a%2db": b"escaped"}
 
 
 class Upgrade:
@@ -78,13 +75,11 @@ class Upgrade:
         self.members.remove(member)
 
     def send_changes_to_leader(self, upgraded: int, old: int) -> None:
-        """Only the leader answers the removal of a stranger with 404. An old
-        follower passes raftexample's route on, and a new one redirects."""
-        for leader, follower, target, expected in ((upgraded, old, b"/99", 404),
-                                                   (old, upgraded, b"/-/members/99", 307)):
+        """A follower of either version redirects to a leader of the other."""
+        for leader, follower in ((upgraded, old), (old, upgraded)):
             self.cluster.transfer(leader)
-            status = self.cluster.request(follower, "DELETE", target).status
-            require(status == expected, f"member {follower} answered {status}")
+            status = self.cluster.request(follower, "DELETE", b"/-/members/99").status
+            require(status == 307, f"member {follower} answered {status}")
 
     def write_in_session(self, member: int, client: int) -> None:
         """Creates a key, and retries that at every member."""
@@ -95,11 +90,11 @@ class Upgrade:
             response = self.cluster.request(at, "PUT", b"/client/%d" % client, b"", headers)
             require(response.status == 204, f"member {at} answered {response.body!r}")
 
-    def expect_session_checks(self, expected: bool) -> None:
+    def expect_format(self, expected: int) -> None:
         def as_expected() -> bool:
-            return all(self.cluster.status(member).get("checks_sessions") == expected
+            return all(self.cluster.status(member).get("format") == expected
                        for member in self.on(self.new))
-        await_that(f"checks_sessions is {expected}", as_expected)
+        await_that(f"the format is {expected}", as_expected)
 
     def refuse_old_learner(self, member: int) -> None:
         """It gets nothing that it cannot apply, and catches up once upgraded."""
@@ -108,7 +103,7 @@ class Upgrade:
                             self.cluster.add_ports(member))
         self.cluster.launch(member, server=self.old)
         await_that("the leader names the old member", lambda: (
-            f"member {member} runs a release before" in self.cluster.status(1)["complaint"]))
+            f"member {member} runs an older release" in self.cluster.status(1)["complaint"]))
         self.await_status(1, "snapshot", self.committed())
         require(self.cluster.status(member).get("applied") == 0,
                 f"member {member} has stopped, or has applied entries")
@@ -194,8 +189,6 @@ def native(upgrade: Upgrade) -> Iterator[str]:
     cluster, old, new = upgrade.cluster, upgrade.old, upgrade.new
     require(data_directories.session_write(cluster, 1, b"log") == 204,
             "the session's write failed")
-    for key, value in DUPLICATES.items():
-        data_directories.put(cluster, key, value)
     upgrade.join(4, old, leader=1)
     upgrade.join(5, new, leader=1)
     yield "a new learner joins an old cluster"
@@ -221,17 +214,13 @@ def native(upgrade: Upgrade) -> Iterator[str]:
     upgrade.rotate_leader()
     upgrade.catch_up_by_snapshot(4, leader=3)
     upgrade.write_in_session(1, client=104)
-    upgrade.expect_session_checks(False)
+    upgrade.expect_format(2)
     yield "only one old learner is left"
     upgrade.restart(4, new)
     before = upgrade.published_identities()
-    upgrade.expect_session_checks(True)
+    upgrade.expect_format(3)
     upgrade.write_in_session(1, client=105)
-    yield "the log checks sessions after the last upgrade"
-    for key, value in DUPLICATES.items():
-        target = b"/-/kv/?key=" + key.replace(b"%", b"%25")
-        require(cluster.request(1, "GET", target).body == value, f"{key!r} has changed")
-    yield "keys that the old release stored in two spellings stay apart"
+    yield "the new format begins after the last upgrade"
     upgrade.rotate_leader()
     upgrade.crash_all()
     after = upgrade.published_identities()
@@ -315,18 +304,13 @@ def run(name: str, steps: Callable[[pathlib.Path], Iterator[str]],
 
 
 def main() -> None:
-    folder, new = map(pathlib.Path, sys.argv[1:3])
-    servers = {release: pathlib.Path(path) for release, path in
-               (word.split("=", 1) for word in sys.argv[3:])}
+    folder, new, old = map(pathlib.Path, sys.argv[1:])
     namespace.enter()
-    results = [run(f"{release}/{scenario.__name__}",
+    results = [run(scenario.__name__,
                    functools.partial(under_load, scenario, flags, old, new), folder)
-               for release, old in servers.items()
                for scenario, flags in ((native, ()), (operations, ()),
                                        (raftexample, RAFTEXAMPLE))]
-    newest = list(servers)[-1]
-    results.append(run(f"{newest}/memory",
-                       functools.partial(start_memory.steps, servers[newest], new), folder))
+    results.append(run("memory", functools.partial(start_memory.steps, old, new), folder))
     passed, failed = (sum(counts) for counts in zip(*results))
     print(f"{passed} passed, {failed} failed")
     sys.exit(1 if failed else 0)

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/action/host.h"
+#include "harness/action/host_parts.h"
 #include "harness/action/work.h"
 
 namespace harness {
@@ -180,8 +181,7 @@ void Fray(const World& world, const Memberships& memberships, raft::NodeId id,
 void MakeFair(const World& world, const Memberships& memberships,
               Outside& outside) {
   const uint64_t total = world.setup().total();
-  const bool peaceful =
-      !outside.guessed && AllHeardArePeaceful(world.setup(), outside);
+  const bool peaceful = AllHeardArePeaceful(world.setup(), outside);
   const bool crashes = world.can(Capability::kCrash);
   const bool atomic =
       world.setup().drive == static_cast<uint64_t>(Drive::kAtomic);
@@ -236,8 +236,10 @@ Outside ChooseOutside(const World& world, const SettleOption& option,
   if (guesses && !world.can(Capability::kLog)) return outside;
   const uint64_t total = world.setup().total();
   std::vector<Memberships> passed(total);
+  const raft::ConfState* const promised = PromisedMembersOf(world);
   std::optional<Memberships> memberships =
       world.can(Capability::kValues) ? MembershipsOf(world, doer, passed)
+      : promised != nullptr          ? Memberships{*promised}
                                      : ShownMemberships(world);
   if (!memberships) return outside;
   uint64_t core = (uint64_t{1} << total) - 1;
@@ -268,17 +270,22 @@ Outside ChooseOutside(const World& world, const SettleOption& option,
 
 bool HasSureQuorum(const World& world, const Outside& outside) {
   uint64_t core = 0;
-  const raft::ConfState* agreed = nullptr;
+  bool is_changing = false;
+  Memberships used;
   for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
     const Member& member = world.member(id);
     if (!outside.IsCore(id) || !member.up()) continue;
     core |= BitOf(id);
-    if (member.UnappliedChanges() != 0) return false;
+    is_changing |= member.UnappliedChanges() != 0;
     if (member.membership().voters.empty()) continue;
-    if (agreed != nullptr && *agreed != member.membership()) return false;
-    agreed = &member.membership();
+    used.push_back(member.membership());
+    is_changing |= used.back() != used.front();
   }
-  return agreed != nullptr && HasQuorum(*agreed, core);
+  if (const raft::ConfState* const promised = PromisedMembersOf(world))
+    return HasQuorum(*promised, core);
+  return !used.empty() && (!is_changing || WorkloadOf(world) != nullptr) &&
+         std::ranges::all_of(
+             used, [core](const auto& one) { return HasQuorum(one, core); });
 }
 
 bool NeedsARepairedMember(const World& world, const Outside& outside) {
@@ -294,6 +301,8 @@ bool NeedsARepairedMember(const World& world, const Outside& outside) {
       used.push_back(member.membership());
     }
   }
+  if (const raft::ConfState* const promised = PromisedMembersOf(world))
+    used = {*promised};
   return repaired != 0 &&
          (used.empty() || !std::ranges::all_of(used, [&](const auto& one) {
             return HasQuorum(one, core & ~repaired);

@@ -41,7 +41,8 @@ struct Outside {
 // many as every membership can do without. A core has a quorum of all of them,
 // of both halves of a joint one. While any log, snapshot or message holds a
 // change of the membership that is not applied, nobody stays outside, since
-// then it is not known which memberships there will be.
+// then it is not known which memberships there will be. After a threaded node's
+// change has returned, only its new voters count (WorkloadHost::promised_members).
 //
 // What would be unfair is made fair: whoever is deaf or frayed is cut off
 // instead if it could keep a sound core from its work. A deaf leader without
@@ -63,8 +64,9 @@ struct Outside {
 Outside ChooseOutside(const World& world, const SettleOption& option,
                       Doer& doer);
 
-// True if the nodes of the core agree on the membership, have no change
-// pending, and are a quorum. A guessed core owes progress only then.
+// True if the nodes of the core are a quorum of the promised membership, or else
+// of each one that they use. A subject's nodes must also agree on it, and have
+// no change pending. A guessed core owes progress only then.
 bool HasSureQuorum(const World& world, const Outside& outside);
 
 // True if a phase begins with a crash of this node: its disk is about to fail,

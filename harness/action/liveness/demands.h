@@ -56,8 +56,8 @@ raft::NodeId ChooseFollower(const World& world, const Outside& outside,
 invariants::Reason AskAFollower(const World& world, const Outside& outside,
                                 Rounds& rounds);
 
-// Of a threaded node's cluster: Missing, and then that the directory ids are
-// published if all members are healthy.
+// Of a threaded node's cluster: Missing, and then that the directory ids of the
+// healthy members are published.
 invariants::Reason MissingOrUnpublished(const Rounds& rounds);
 
 // Makes each kind of call on a threaded leader and on one follower, one after
@@ -82,6 +82,11 @@ invariants::Reason MakeEveryCall(Rounds& rounds);
 // is an election as at the beginning of the phase
 // (corpus/traces/removed_candidates_delay_a_handover.textproto).
 invariants::Reason HandOver(Rounds& rounds);
+
+// Fills the disks of the followers, restarts one of them, and proposes a write,
+// which the leader must keep out of its log. The disks stay full. REQUIRES: a
+// threaded node's cluster has converged.
+invariants::Reason FillAQuorum(Rounds& rounds);
 
 // In rounds: forty times the longest election timeout. Of three nodes of which
 // only one can win, one that cannot may be first to campaign many times in a

@@ -1,11 +1,9 @@
 // The demands on a threaded node's cluster that has converged.
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <array>
 #include <string_view>
 #include <utility>
-#include <vector>
 
 #include "harness/action/host_parts.h"
 #include "harness/action/liveness/demands.h"
@@ -69,18 +67,13 @@ bool TimesOut(const Action& call, Rounds& rounds) {
 
 }  // namespace
 
-// A member that has never announced its version delays all ids.
 invariants::Reason MissingOrUnpublished(const Rounds& rounds) {
   if (auto missing = Missing(rounds); !missing.key.empty()) return missing;
   const World& world = rounds.world();
-  const std::vector<raft::NodeId> members =
-      MembersOf(world.member(rounds.Leader()).membership());
-  const auto is_healthy = [&](raft::NodeId id) {
-    return IsHealthy(rounds, id);
-  };
-  if (!std::ranges::all_of(members, is_healthy)) return {};
-  for (const raft::NodeId id : members) {
-    if (!WorkloadOf(world)->LacksPublishedId(id)) continue;
+  for (const raft::NodeId id :
+       MembersOf(world.member(rounds.Leader()).membership())) {
+    if (!IsHealthy(rounds, id) || !WorkloadOf(world)->LacksPublishedId(id))
+      continue;
     return {"id_unpublished",
             fmt::format("leader {} has not published the directory id of node "
                         "{}, so nobody could detect its wipe",
@@ -94,9 +87,6 @@ invariants::Reason MakeEveryCall(Rounds& rounds) {
   const raft::NodeId follower =
       ChooseFollower(rounds.world(), rounds.outside(), leader);
   const raft::Term term = rounds.world().member(leader).View().term;
-  // The only valid change of a joint membership may remove the leader.
-  const bool is_joint =
-      !rounds.world().member(leader).membership().voters_outgoing.empty();
   for (const raft::NodeId node : {leader, follower}) {
     if (node == raft::kNone) continue;
     for (const NodeMethod& method : EveryCallOn(node, leader)) {
@@ -105,7 +95,6 @@ invariants::Reason MakeEveryCall(Rounds& rounds) {
           rounds.world().member(leader).View().term != term) {
         return {};
       }
-      if (is_joint && method.action.verb == Verb::kChange) continue;
       if (!TimesOut(method.action, rounds)) continue;
       return {"call_times_out",
               fmt::format("{} times out on node {}, although the cluster has "

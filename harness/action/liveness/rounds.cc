@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/action/host_parts.h"
 #include "harness/action/work.h"
 
 namespace harness {
@@ -148,10 +149,18 @@ std::optional<MessageName> Rounds::NextMessage() const {
 }
 
 // As applications do with a node that was removed, once the others had time to
-// hear of it: even one that has to campaign for that.
+// hear of it: even one that has to campaign for that. A threaded node must run
+// until a quorum of the new voters has applied the change, however long their
+// timeouts are.
 void Rounds::StopIfRemoved(raft::NodeId leader) {
   if (world_.member(leader).configuration().voters.Contains(leader)) return;
   if (++removed_rounds_ <= 4 * world_.setup().election_tick) return;
+  const raft::ConfState& members = world_.member(leader).membership();
+  const auto applied = std::ranges::count_if(members.voters, [&](auto id) {
+    return world_.member(id).membership() == members;
+  });
+  if (WorkloadOf(world_) != nullptr && applied <= std::ssize(members.voters) / 2)
+    return;
   Do({.verb = Verb::kCrash, .node = leader, .option = kKeepAll});
 }
 

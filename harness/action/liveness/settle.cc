@@ -105,19 +105,20 @@ invariants::Reason Await(Rounds& rounds, uint64_t bound,
   return unmet;
 }
 
-// A scenario's phase makes no calls that its author has not written, and a
-// sick or deaf member may disturb any call.
+// A scenario's phase makes no calls that its author has not written.
 bool DemandsEveryCall(const Rounds& rounds, const SettleOption& option) {
-  return WorkloadOf(rounds.world()) != nullptr && !option.exact &&
-         !rounds.outside().deaf &&
-         std::ranges::none_of(rounds.outside().faults, IsSick);
+  return WorkloadOf(rounds.world()) != nullptr && !option.exact;
 }
 
 invariants::Reason DemandEveryCall(Rounds& rounds, uint64_t bound) {
   const auto missing = [&] { return MissingOrUnpublished(rounds); };
   invariants::Reason unmet = Await(rounds, bound, missing);
   if (unmet.key.empty() && !rounds.over()) unmet = MakeEveryCall(rounds);
-  return unmet.key.empty() ? Await(rounds, bound, missing) : unmet;
+  if (unmet.key.empty()) unmet = Await(rounds, bound, missing);
+  return unmet.key.empty() && !rounds.over() &&
+                 WorkloadOf(rounds.world())->RefusesOnFullDisks()
+             ? FillAQuorum(rounds)
+             : unmet;
 }
 
 // Returns the first demand that is not met.

@@ -69,7 +69,10 @@ TEST(NamedAction, TheNumbersOfStoredTracesKeepTheirMeaning) {
       {NodeFaults(), "fail node=2 nth=1 key=1465 option=140",
        "file_fault node=2 call=rename file=segment thread=append nth=2 "
        "effect=disk_fills"},
-      {NodeFaults(), "fail node=2 option=141", "fail node=2 option=141"},
+      {NodeFaults(), "fail node=2 option=128",
+       "unreadable_snapshot node=2 part=whole"},
+      {NodeFaults(), "fail node=2 option=141", "lose_snapshot node=2"},
+      {NodeFaults(), "fail node=2 option=142", "fail node=2 option=142"},
       {FaultPhaseActions(), "fail node=1 peer=2 index=1400 key=1",
        "reset_connection node=1 peer=2 stream=appends after_bytes=1400 "
        "end=dialling"},

@@ -74,6 +74,9 @@ std::vector<NamedAction> Rows() {
       Row(kUnreadableSnapshot, "unreadable_snapshot", {kPart},
           "The newest snapshot cannot be read until a restart or the liveness "
           "phase."),
+      Row(kMissingSnapshot, "lose_snapshot", {},
+          "The newest snapshot is missing when it is read for a peer or "
+          "removed, until the node replaces it or restarts."),
       Row(kUnreadableSegment, "unreadable_segment", {kSegment},
           "A log segment cannot be read until a restart or the liveness "
           "phase."),

@@ -43,6 +43,7 @@ enum class NodeFault : uint8_t {
   kRottedSnapshot = 26,
   kFileError = 27,
   kFileFault = 28,
+  kMissingSnapshot = 29,
 };
 // Faults come in groups of so many. Random walks and fuzz inputs select from
 // the first group, so a new fault does not change the meaning of a stored

@@ -41,6 +41,9 @@ enum class Fact : uint8_t {
   kKeepsAPromise,  // Of a lease, from before its start.
   kOutranAPeer,    // Its term has made a leader or a candidate fail.
   kIsStalled,      // It was not idle for 3 election timeouts.
+  kIsSlow,         // Not for 1.
+  // The last report of a peer was that its disk is nearly full, and was true.
+  kHeardOfLowSpace,
   kWasSlowLately,  // Not for 1, or it has stepped down, within the last 10.
   // The backends note the rest, as far as they can occur in them.
   kFaultStruck,    // Or it has started.

@@ -52,6 +52,8 @@ void ProcessObserver::NoteStates() {
   Note(Fact::kHasAppliedNothing, driver_->applied() == 0);
   Note(Fact::kIsStalled,
        ticks_ + 1 >= kept_up_tick_ + (kStallTimeouts * timeout()));
+  Note(Fact::kIsSlow, ticks_ + 1 >= kept_up_tick_ + timeout());
+  Note(Fact::kHeardOfLowSpace, !low_on_space_.empty());
   Note(Fact::kSendsSnapshot, sending_tick_ && ticks_ <= *sending_tick_ + 1);
   Note(Fact::kReceivesSnapshot, !arrivals_.empty());
   if (!leads) {
@@ -160,6 +162,8 @@ void ProcessObserver::Heard(const raft::Message& message) {
        message.term < term)) {
     outran_in_ = term;
   }
+  if (type == MessageType::kHeartbeatResp || type == MessageType::kVoteResp)
+    NoteSpace(message);
   const auto found = followers_.find(message.from);
   if (found == followers_.end() || message.term != term ||
       (type != MessageType::kAppResp && type != MessageType::kHeartbeatResp)) {
@@ -177,6 +181,20 @@ void ProcessObserver::Heard(const raft::Message& message) {
   } else if (message.index > follower.acknowledged) {
     follower.acknowledged = message.index;
     follower.is_in_doubt = false;
+  }
+}
+
+void ProcessObserver::NoteSpace(const raft::Message& response) {
+  const uint64_t condition = response.type == MessageType::kVoteResp
+                                 ? raft::ConditionInVote(response)
+                                 : raft::ResponseFieldsIn(response).condition;
+  if ((condition & raft::MemberCondition::kLowOnSpace) != 0 &&
+      facts_.HeldSince(1, response.from, Fact::kDiskIsLimited)) {
+    low_on_space_.insert(response.from);
+  } else if (response.term == core().term() &&
+             (response.type == MessageType::kVoteResp ||
+              core().role() == raft::Role::kLeader)) {
+    low_on_space_.erase(response.from);
   }
 }
 
@@ -299,6 +317,9 @@ void ProcessObserver::Delivered(const raft::Message& message) {
   } else if (const auto chunk = raft::ChunkIn(message)) {
     Arrival& arrival = arrivals_[chunk->id.end.index];
     arrival = {.term = std::max(arrival.term, chunk->id.term)};
+  } else if (message.type == MessageType::kSnap && message.snapshot) {
+    Arrival& arrival = arrivals_[message.snapshot->index];
+    arrival = {.term = std::max(arrival.term, message.term)};
   } else if (const auto reply = raft::ChunkReplyIn(message)) {
     if (reply->kind == raft::ChunkReply::Kind::kDamaged)
       SnapshotWasLost(message.from);

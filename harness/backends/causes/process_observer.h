@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "harness/backends/causes/facts.h"
@@ -91,6 +92,7 @@ class ProcessObserver {
   uint64_t timeout() const { return core().config().election_tick; }
   void Note(Fact fact, bool holds = true) { facts_.Note(node_, fact, holds); }
   void NoteStates();
+  void NoteSpace(const raft::Message& response);
   void ObserveLeader();
   void CheckCompaction(raft::Index before);
   void CheckSnapshot(const raft::Message& message);
@@ -120,6 +122,7 @@ class ProcessObserver {
   std::map<raft::NodeId, Follower> followers_;
   std::map<raft::NodeId, Shipment> shipments_;
   std::map<raft::Index, Arrival> arrivals_;
+  std::set<raft::NodeId> low_on_space_;  // See Fact::kHeardOfLowSpace.
   // These are as at the last Observe. The last two are of a leader.
   std::pair<raft::NodeId, raft::Term> leader_;
   raft::Role role_ = raft::Role::kFollower;

@@ -89,7 +89,8 @@ bool IsInvalid(const Evidence& e) {
   if (Is(e, CallKind::kTransfer)) return Here(e, kMembershipChanged);
   if (!Is(e, CallKind::kChange)) return false;
   return (request.is_checked_change &&
-          AtDecidingNode(e, kRefusedAsInvalid, kHasUnreadyPeer)) ||
+          AtDecidingNode(e, kRefusedAsInvalid, kHasUnreadyPeer, kDiskIsLimited,
+                         kIsStalled, kIsSlow)) ||
          AtDecidingNode(e, kRefusedAsInvalid,
                         request.leaves_joint ? kIsNotJoint : kIsJoint);
 }
@@ -113,7 +114,8 @@ bool HasStopped(const Evidence& e) { return e.request.may_have_stopped; }
 bool LacksSpace(const Evidence& e) {
   return e.request.may_exceed_quota ||
          (e.request.may_lack_space &&
-          AtDecidingNode(e, kRefusedForSpace, kDiskIsLimited));
+          AtDecidingNode(e, kRefusedForSpace, kDiskIsLimited,
+                         kHeardOfLowSpace));
 }
 
 // Capture returns an Error, which has no reason.
@@ -254,8 +256,8 @@ Rule RuleOf(Cost cost) {
               "the application or a fault has stopped the node", true};
     case Cost::kNoSpace:
       return {"kNoSpace", LacksSpace,
-              "the disk of the node or of its leader is nearly full, or a "
-              "quota is reached"};
+              "the disk of the node, of its leader or of a voter is nearly "
+              "full, or a quota is reached"};
     case Cost::kInvalidReason:
       break;
     case Cost::kRedirect:

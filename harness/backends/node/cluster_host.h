@@ -88,9 +88,16 @@ class ClusterHost final : public WorkloadHost {
     return live_->hosts[id - 1]->CountCalls();
   }
   bool LacksPublishedId(raft::NodeId id) const override;
+  bool LacksSpace(raft::NodeId id) const override {
+    return live_->hosts[id - 1]->LacksSpace();
+  }
   bool MayRepeat(uint64_t command) const override;
   const ReturnedResults* results() const override;
   ChunkCounts chunks() const override { return chunks_; }
+  const raft::ConfState* promised_members() const override {
+    return promised_members_.get();
+  }
+  bool RefusesOnFullDisks() const override;
   FileSiteCounts file_sites() const override;
   // REQUIRES: no other copy of the world has continued.
   void AddStateTo(raft::Fingerprint& hash) const override;
@@ -131,6 +138,7 @@ class ClusterHost final : public WorkloadHost {
   size_t actions_ = 0;
   size_t commands_ = 0;
   ChunkCounts chunks_;
+  std::shared_ptr<const raft::ConfState> promised_members_;
   std::vector<std::string> fatal_inputs_;
   std::string fatal_request_;
 };

@@ -67,6 +67,9 @@ class NodeHost {
   void AddFileSites(FileSiteCounts& sites) const {
     disk_.faults().sites().AddTo(sites);
   }
+  bool LacksSpace() const {
+    return disk_.LacksSpace(run_.settings.reserve_bytes);
+  }
   CallCounts CountCalls() const {
     return life_ == nullptr ? CallCounts() : life_->calls.Count();
   }
@@ -135,6 +138,7 @@ class NodeHost {
   Process::OpenLog OwnLog();
   // host_faults.cc
   bool Inject(const Action& action);
+  bool RestartVolatileCopy();
   bool AimAtSite(const Action& action);
   bool TestOlderCopy(uint64_t sevenths);
   bool Damage(NodeFault fault, uint64_t file);
@@ -158,6 +162,7 @@ class NodeHost {
   WorkloadFiles files_{run_.workload, disk_};
   StoredState stored_{run_, id_, disk_, files_};
   StorageDamage damage_{run_, id_, disk_};
+  raft::durable::DiskBirth birth_;  // Of a volatile log.
   MachineFaults machine_faults_;
   ChunkGoals chunks_;
   uint64_t next_offset_ = 0;              // In its last reply to a chunk.

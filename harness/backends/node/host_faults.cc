@@ -23,7 +23,8 @@ using invariants::Milestone;
 // NOLINTNEXTLINE(readability-function-size): one case for each fault.
 bool NodeHost::Inject(const Action& action) {
   const std::optional<NodeFault> injected = NodeFaultOf(action.option);
-  if (!injected) return false;
+  if (!injected || (run_.has_volatile_logs() && !SparesVolatileLog(*injected)))
+    return false;
   const uint64_t ticks = node_fault::kTicks(action);
   const uint64_t operation = node_fault::kOperation(action);
   const auto arm = [&](DiskFault::Kind kind, std::string_view what) {
@@ -88,6 +89,8 @@ bool NodeHost::Inject(const Action& action) {
       return peer != nullptr &&
              TestForeignMember(run_, id_, *peer,
                                node_fault::kDiffersIn(action) == 0);
+    case NodeFault::kMissingSnapshot:
+      return disk_.HideSnapshot();
     case NodeFault::kUnreadableSnapshot:
       return disk_.BreakSnapshot(/*one_byte=*/node_fault::kPart(action) == 1);
     case NodeFault::kRottedSnapshot:
@@ -110,6 +113,12 @@ bool NodeHost::Inject(const Action& action) {
       return Damage(*injected, node_fault::kFile(action));
   }
   return false;
+}
+
+bool NodeHost::RestartVolatileCopy() {
+  Process* const peer = PeerProcess(1);
+  return life_ != nullptr && peer != nullptr &&
+         TestWipedMember(run_, id_, *peer);
 }
 
 bool NodeHost::AimAtSite(const Action& action) {

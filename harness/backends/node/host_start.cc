@@ -19,6 +19,8 @@ namespace harness::node_sim {
 
 Process::OpenLog NodeHost::OwnLog() {
   if (run_.workload.open_log == nullptr) return nullptr;
+  if (run_.has_volatile_logs())
+    return [this](raft::Executor&) { return NewVolatileLog(birth_); };
   return [this](raft::Executor& executor) {
     return TryToOpen(run_.workload.open_log,
                      files_.StorageOf(FileOwner::kOwnLog), executor);
@@ -72,6 +74,10 @@ void NodeHost::Found() {
   }
   if (id_ > setup.members()) return;
   birth.state = {.term = 1, .vote = raft::kNone, .commit = setup.members()};
+  if (run_.has_volatile_logs()) {
+    birth_ = std::move(birth);
+    return;
+  }
   if (run_.workload.open_log != nullptr) return FoundOwnLog(birth);
   if (setup.learners == 0) return;
   raft::durable::DiskOptions options = DiskOptionsOf(run_.settings);
@@ -88,20 +94,22 @@ void NodeHost::Found() {
 void NodeHost::Start(uint64_t fault) {
   constexpr uint64_t kOperationsMax = 24;
   if (attempts_ == 0) Found();
+  disk_.KeepLimitAtRestarts(run_.settings.disks_stay_full != 0);
+  disk_.SetShortWrite(run_.settings.short_write_bytes);
   const uint64_t seed = StartSeed(run_.settings.setup, id_, attempts_++);
   if (fault != 0) {
     disk_.faults().Arm({.kind = fault % 2 == 0 ? DiskFault::Kind::kError
                                                : DiskFault::Kind::kPowerCut,
-                        .nth = 1 + (fault / 2 % kOperationsMax)});
+                        .nth = 1 + run_.settings.start_operations_spared +
+                               (fault / 2 % kOperationsMax)});
     power_cut_ = fault / 2 % NodeDisk::kPowerCuts;
   }
   const raft::Index newest_snapshot = disk_.NewestSnapshot();
   life_ = std::make_unique<Life>(*this, seed);
   life_->process->executor().Advance(DrawStartTime(run_.settings, seed));
   raft::NodeOptions options = NodeOptionsOf(life_->settings, id_);
-  uint64_t& timeout = options.config.election_tick;
-  if (!run_.healed) timeout = DrawTimeout(run_.settings, seed);
-  run_.member(id_).SetElectionTimeout(timeout);
+  options.config.election_tick = DrawTimeout(run_.settings, seed);
+  run_.member(id_).SetElectionTimeout(options.config.election_tick);
   options.watcher = &life_->probe;
   options.config.logger = run_.logger;
   life_->facts.process().Configure(options);

@@ -17,6 +17,7 @@
 #include "harness/backends/node/image_tally.h"
 #include "harness/backends/node/scaled_limits.h"
 #include "harness/backends/node/settings.h"
+#include "harness/backends/node/volatile_logs.h"
 #include "harness/backends/node/workload_files.h"
 #include "harness/world/setup.h"
 #include "invariants/node_invariants.h"
@@ -68,6 +69,8 @@ class NodeBackend final : public Backend {
         workloads_(std::move(workloads)),
         undecided_(undecided) {
     properties = workloads_.front().properties;
+    for (const Workload& workload : workloads_)
+      volatile_workloads_.push_back(WithVolatileLogs(workload));
   }
 
   Capabilities capabilities(const SubjectSettings& settings) const override {
@@ -180,6 +183,11 @@ class NodeBackend final : public Backend {
     }
     if (settings.preemption != 0 && !MayPreempt(WorkloadOf(cluster)))
       ineffective["preemption"] = "it needs the library's log";
+    if (settings.volatile_logs != 0 && !HasVolatileLogs(WorkloadOf(cluster))) {
+      ineffective["volatile_logs"] =
+          "it needs a built-in workload in memory, and the default limits on "
+          "commands and snapshots";
+    }
     return ineffective;
   }
 
@@ -210,16 +218,23 @@ class NodeBackend final : public Backend {
   }
 
  private:
+  // A user's state machine needs its restarts, and so do small limits in bytes.
   const Workload& WorkloadOf(const Cluster& cluster) const {
+    size_t chosen = 0;
     for (const auto& [option, name] : cluster.settings.options) {
       if (option != kWorkloadOption) continue;
       const auto found = std::ranges::find(workloads_, name, &Workload::name);
-      if (found != workloads_.end()) return *found;
+      if (found != workloads_.end()) chosen = found - workloads_.begin();
     }
-    return workloads_.front();
+    const Settings settings = SettingsOf(cluster);
+    const bool is_volatile =
+        settings.volatile_logs != 0 && workloads_.size() > 1 &&
+        workloads_[chosen].open == nullptr && !WithRaisedLimits(settings);
+    return (is_volatile ? volatile_workloads_ : workloads_)[chosen];
   }
 
   const std::vector<Workload> workloads_;
+  std::vector<Workload> volatile_workloads_;
   uint64_t* const undecided_;
 };
 

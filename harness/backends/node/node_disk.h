@@ -87,6 +87,11 @@ class NodeDisk {
   const DiskFaults& faults() const { return faults_; }
   // Leaves `bytes` of free space.
   void Fill(uint64_t bytes);
+  // See WorkloadHost::LacksSpace.
+  bool LacksSpace(uint64_t reserve_bytes) const;
+  void KeepLimitAtRestarts(bool keeps) { keeps_limit_ = keeps; }
+  // A failed write stores this much, which tears a record.
+  void SetShortWrite(uint64_t bytes) { short_write_bytes_ = bytes; }
   uint64_t used() const { return files_.used(); }
   void Free() { files_.SetSpace(std::nullopt); }
   bool is_limited() const { return files_.space().has_value(); }
@@ -94,12 +99,15 @@ class NodeDisk {
   // no such file. The snapshot is the newest; `one_byte` is in its middle.
   bool BreakSnapshot(bool one_byte);
   bool RotSnapshot(uint64_t choice);
+  // Reads and its removal do not find it until it is replaced, or a restart.
+  bool HideSnapshot();
   bool BreakSegment(uint64_t choice);
   // Removes the faults and the limit on space.
   void Heal();
   // Makes all operations fail until EndProcess.
   void Disconnect() { damage_.power_is_off = true; }
-  // Closes all files and heals the disk. Unsynced writes stay visible.
+  // Closes all files and heals the disk, unless it is to stay full. Unsynced
+  // writes stay visible.
   void EndProcess();
   // Loses all unsynced writes (0), none (1), or a subset that `choice` selects.
   // Returns true if a write was lost. REQUIRES: no process runs.
@@ -147,6 +155,9 @@ class NodeDisk {
   std::string volume_;
   bool state_exposed_ = false;
   bool records_ = false;
+  bool keeps_limit_ = false;
+  uint64_t short_write_bytes_ = 7;
+  std::string hidden_;  // The path of HideSnapshot.
   std::vector<SimFileSystem> images_;
   std::string note_;
   std::string failed_read_;

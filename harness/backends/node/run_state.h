@@ -12,6 +12,7 @@
 #include "harness/action/host_parts.h"
 #include "harness/backends/causes/facts.h"
 #include "harness/backends/node/checks/call_entries.h"
+#include "harness/backends/node/checks/change_promise.h"
 #include "harness/backends/node/checks/log_checks.h"
 #include "harness/backends/node/checks/oracle.h"
 #include "harness/backends/node/events.h"
@@ -19,6 +20,7 @@
 #include "harness/backends/node/operations.h"
 #include "harness/backends/node/process.h"
 #include "harness/backends/node/settings.h"
+#include "harness/backends/node/volatile_logs.h"
 #include "harness/backends/node/workload.h"
 #include "harness/world/world.h"
 #include "invariants/command_ledger.h"
@@ -48,6 +50,9 @@ struct RunState {
     snapshot_bytes[id] = std::max(snapshot_bytes[id], bytes);
   }
 
+  // True if the nodes run on a MemoryLog, which is then the workload's log.
+  bool has_volatile_logs() const { return HasVolatileLogs(workload); }
+
   // REQUIRES: the action has touched the node.
   NodeMember& member(raft::NodeId id) const {
     return world->TouchAs<NodeMember>(id);
@@ -66,6 +71,7 @@ struct RunState {
   Facts facts;
   LogChecks log_checks;
   CallEntries call_entries;
+  ChangePromise promise;
   // All that were sent. The harness's network carries their positions.
   std::deque<Packet> packets;
   // Every entry that a node has written.

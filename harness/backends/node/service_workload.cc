@@ -229,8 +229,8 @@ std::vector<Workload> ServiceWorkloads() {
   Workload eviction = sessions;
   eviction.make = [] {
     auto machine = std::make_unique<ServiceMachine>(2);
-    // As in a cluster without older members.
-    machine->Apply({.data = raft::Payload(kv::EncodeUpgrade({}))}).value();
+    const kv::FormatNotice sessions = {kv::kSessionChecksVersion};
+    machine->Apply({.data = raft::Payload(kv::EncodeNotice(sessions))}).value();
     return machine;
   };
   eviction.command = [](Draw& draw) {

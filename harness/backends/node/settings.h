@@ -72,7 +72,17 @@ struct Settings {
   uint64_t other_calls = 0;
   uint64_t manual_ticks = 0;
   uint64_t waived_checks = 0;  // Bit 0: the quorum. Bit 1: promotions.
+  uint64_t absent_member = 0;
+  uint64_t volatile_logs = 0;
+  uint64_t disks_stay_full = 0;
+  uint64_t short_write_bytes = 0;
+  uint64_t start_operations_spared = 0;
+  uint64_t snapshot_report_timeouts = 0;
 
+  // True if the node does not start before the liveness phase.
+  bool IsAbsent(raft::NodeId id) const {
+    return absent_member != 0 && id == setup.nodes && id >= 3;
+  }
   bool SendsEqualBytes() const { return equal_bytes != 0 && old_changes == 0; }
   raft::ChangeWaivers waivers() const {
     return {.may_lose_quorum = (waived_checks & 1U) != 0,

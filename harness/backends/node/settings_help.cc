@@ -67,7 +67,7 @@ constexpr auto kHelp = std::to_array<Help>({
      "1: the file `synced` reveals lost records (`LogOptions`)."},
     {"unequal_timeouts",
      "1: each start of a member draws its own `election_tick`, from 1 to 3 "
-     "times the setting. Starts in the liveness phase use the setting."},
+     "times the setting."},
     {"admit",
      "1: `NodeOptions::admit` refuses commands while disk space is low."},
     {"old_changes",
@@ -101,6 +101,21 @@ constexpr auto kHelp = std::to_array<Help>({
     {"waived_checks",
      "The [checks](library.md#membership-changes) that each `Node::Change` "
      "waives."},
+    {"absent_member",
+     "1, in 1 run of 16: the last of 3 or more initial voters does not start "
+     "before the liveness phase."},
+    {"volatile_logs",
+     "1, in 1 run of 16: the nodes run on a `MemoryLog`. A crash then only "
+     "starts a copy of the node on an empty log, which must be refused."},
+    {"disks_stay_full",
+     "1, in 1 run of 3: a restart does not free a full disk, and the liveness "
+     "phase ends by filling the disks of a quorum."},
+    {"short_write_bytes", "A write that fails stores this many of its bytes."},
+    {"start_operations_spared",
+     "The fault of a `restart` waits for this many more file operations."},
+    {"snapshot_report_timeouts",
+     "The transport reports a lost snapshot after this many election "
+     "timeouts."},
 });
 
 }  // namespace

@@ -182,7 +182,21 @@ std::vector<Row> MakeRows() {
       {"waived_checks",
        &Settings::waived_checks,
        {{3, "both"}, {0, "none"}, {1, "quorum"}, {2, "promotion"}},
-       {3, 3, 1, 1}},
+       {2, 4, 1, 1}},
+      {"absent_member", &Settings::absent_member, {{0}, {1}}, {15, 1}},
+      {"volatile_logs", &Settings::volatile_logs, {{0}, {1}}, {15, 1}},
+      {"disks_stay_full", &Settings::disks_stay_full, {{0}, {1}}, {2, 1}},
+      {"short_write_bytes",
+       &Settings::short_write_bytes,
+       {{7}, {1}, {30}, {100}, {600}}},
+      {"start_operations_spared",
+       &Settings::start_operations_spared,
+       {{0}, {16}, {32}, {48}},
+       {3, 2, 1, 1}},
+      {"snapshot_report_timeouts",
+       &Settings::snapshot_report_timeouts,
+       {{1}, {6}},
+       {3, 1}},
   };
   AddDefaults(rows);
   return rows;

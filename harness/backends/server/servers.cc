@@ -52,8 +52,8 @@ Servers::Servers(Run& run) : run_(run), machines_(run.settings.setup.total()) {
     disk(id).faults().sites().on_strike =
         std::bind_front(&Servers::StrikeFile, this, id);
   }
-  if (run.settings.phase == Phase::kFaults) return;
-  // Tracking each sector of the load would double the CPU time.
+  if (!run.settings.is_soak()) return;
+  // A soak test cuts no power, so it need not track sectors.
   SimFileSystem files;
   files.WriteThrough();
   for (Machine& machine : machines_)
@@ -191,7 +191,7 @@ void Servers::EndAfterFailure(NodeId id, std::string_view what,
 
 void Servers::RestartExited() {
   for (NodeId id = 1; id <= machines_.size(); ++id) {
-    if (machines_[id - 1].exited) Start(id);
+    if (machines_[id - 1].exited && !memberships_.MayBeGone(id)) Start(id);
   }
 }
 
@@ -274,7 +274,7 @@ void Servers::EndFaults() {
   for (NodeId id = 1; id <= machines_.size(); ++id) {
     disk(id).faults().sites().Clear();
     disk(id).Heal();
-    if (incarnation(id) > 0) Start(id);
+    if (incarnation(id) > 0 && !memberships_.MayBeGone(id)) Start(id);
     if (up(id)) ResetLatencies(id);
   }
 }
@@ -330,11 +330,8 @@ void Servers::LookAt(NodeId id) {
                         id, because);
   }
   End(id, Ending::kStop);
-  // Its vote counts until the others have applied its removal. 3 initial
-  // members are a quorum without the spare.
-  const uint64_t founders = run_.settings.setup.nodes;
-  machines_[id - 1].exited =
-      id <= founders || founders < 3 || memberships_.voters().size() < founders;
+  // With --compat it exits at once, while its vote may still be needed.
+  machines_[id - 1].exited = run_.settings.compat != 0;
 }
 
 void Servers::NoteChanges(NodeId id) {

@@ -180,7 +180,7 @@ const std::vector<OptionRow>& OptionRows() {
        "`ServerLimits::linger` for clients."},
       {"retransmits",
        &S::retransmits,
-       kFaults,
+       kFaults | kLoad,
        {0, 1},
        "1: a cut stops both directions of a connection, which then waits for "
        "its next [retransmission](server-simulation.md#faults)."},

@@ -88,17 +88,10 @@ def member(node: int) -> int:
 
 
 async def can_lose_a_disk(client: Any, nodes: Nodes) -> bool:
-    """The others must be a quorum, and all must know every member's directory.
-
-    A power cut can undo the last promotion on a member, until a later entry syncs its commit index.
-    """
-    key = f"later-{client.random.getrandbits(32)}"
+    """The others must be a quorum, and all must know every member's directory."""
 
     async def is_known() -> bool:
-        if not await write(client, nodes[0], key, "1"):
-            return False
         for other in nodes:
-            await get(client, other, f"/-/kv/{key}?level=stale")
             known = (await get(client, other, "/-/identity"))["members"]
             if not {one["id"] for one in known} >= set(map(member, nodes)):
                 return False

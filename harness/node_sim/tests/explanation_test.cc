@@ -76,7 +76,9 @@ TEST(NodeExplanation, ChunksAndTheirRepliesHaveByteOffsets) {
   run.Complete({.verb = Verb::kTimeout, .node = 1});
   // The snapshot must be longer than a chunk.
   for (uint64_t key = 0; key < 12; ++key) {
-    run.Complete({.verb = Verb::kPropose, .node = 1, .client = 1, .key = key});
+    const uint64_t client = 1 + (key % 3);
+    run.Complete(
+        {.verb = Verb::kPropose, .node = 1, .client = client, .key = key});
   }
   run.Complete({.verb = Verb::kRestart, .node = 3});
   run.Complete({.verb = Verb::kBeat, .node = 1});

@@ -195,7 +195,8 @@ TEST(NodeBackend, FaultsKeepTheirOptions) {
   EXPECT_EQ(node_fault::kBit({.option = 178}), 3);
   EXPECT_EQ(NodeFaultOf(138), NodeFault::kRottedSnapshot);
   EXPECT_EQ(NodeFaultOf(139), NodeFault::kFileError);
-  EXPECT_FALSE(NodeFaultOf(141).has_value());
+  EXPECT_EQ(NodeFaultOf(141), NodeFault::kMissingSnapshot);
+  EXPECT_FALSE(NodeFaultOf(142).has_value());
   EXPECT_FALSE(NodeFaultOf(UINT64_MAX).has_value());
   // Fuzz inputs select an option modulo this number.
   EXPECT_EQ(InitialWorld(Script(1).trace()).member(1).fail_options(), 128);

@@ -111,7 +111,7 @@ TEST(LargeState, SomeNodeInstallsASnapshotOf2Megabytes) {
 TEST(LargeState, ASnapshotAboveTheDefaultChunkSizeIsSentInChunks) {
   const SimulationResult result =
       Simulate(Digesting({.snapshot = 4'200'000}),
-               {.runs = 6,
+               {.runs = 18,
                 .steps = 300,
                 .set = {"snapshot_chunk_bytes=4194304", "identity=checked",
                         "snapshot_every=1", "log_kept=0", "log_kept_max=0"},

@@ -53,13 +53,15 @@ TEST(Regression, JointCommitAsksTheNewHalfOnly) {
 }
 
 TEST(Regression, NodeTriesOnlyTwoSuccessors) {
+  // Without forwarding, no transfer precedes the leader's removal.
   harness::TestCluster cluster(
-      {.nodes = 4, .set = {"drive=node", "identity=off"}});
+      {.nodes = 4,
+       .set = {"drive=node", "identity=off", "no_proposal_forwarding=all"}});
   cluster.Elect(1);
+  cluster.EnterJoint({4});
   // The followers apply a change that leaves node 4 as the only voter. The
   // leader's disk hangs, so it still takes nodes 2 and 3 for successors.
-  cluster.Hold({.type = kApp});
-  cluster.StartReconfigure({4});
+  cluster.Try("leave node=1");
   cluster.ExpectRecovery({.hung_disk = {1}});
 }
 

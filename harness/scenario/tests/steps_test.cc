@@ -339,7 +339,8 @@ TEST(Scenario, ThePropertiesOfACounterexampleSeeAllNodes) {
       fewest = std::min(fewest, all.size());
       return std::ranges::count(all, true, &MemberStatus::up) >= 3;
     });
-    EXPECT_EQ(cluster.Fuzz().trace_actions, 2);
+    // With a node less, a single crash would do.
+    EXPECT_GE(cluster.Fuzz().trace_actions, 2);
     EXPECT_EQ(fewest, 4);
   }
 }

@@ -32,8 +32,7 @@ void CheckStatus(const IdleMember& member, const raft::Glance& glance) {
   const raft::IdentityStatus ids = member.node.GetIdentity();
   RAFT_CHECK(ids.enabled == member.setup.has_ids(),
              "the member exchanges ids against its options, or the reverse");
-  RAFT_CHECK(!ids.enabled || !ids.unannounced.empty() ||
-                 ids.registry.directories.contains(kId),
+  RAFT_CHECK(!ids.enabled || ids.registry.directories.contains(kId),
              "the member has not published its directory id");
 }
 

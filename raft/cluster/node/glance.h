@@ -15,7 +15,8 @@ struct LogLoad {
   // About the size of the entries that are in the log but not applied yet.
   uint64_t unapplied_bytes = 0;
   // Space is low (LogStore::low_on_space), or will be after the writes in
-  // flight, or the command in question would not fit.
+  // flight, or the command in question would not fit. On a leader, also if a
+  // voter reports low space, and no responding quorum reports none.
   bool low_on_space = false;
   // True if NodeOptions::snapshot_bytes_max does not apply.
   bool large_snapshots = false;
@@ -73,6 +74,9 @@ struct Glance {
   std::vector<NodeId> sick_peers = {};
   Problems problems = {};
   Divergence divergence = {};
+  // The membership is not joint, and this node knows that its last change is
+  // complete (Node::Change). Until then, stay connected to removed members.
+  bool membership_complete = false;
 };
 
 struct PublishedDirectory {
@@ -95,8 +99,6 @@ struct IdentityStatus {
   uint64_t cluster = 0;
   uint64_t directory = 0;
   IdRegistry registry = {};
-  // Members that have not announced kPeerVersionWithIds, and so delay the ids.
-  std::vector<NodeId> unannounced = {};
   // The kPeerVersion that each member has last announced; 0: none yet.
   std::map<NodeId, uint64_t> versions = {};
 };

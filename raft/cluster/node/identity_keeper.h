@@ -8,7 +8,6 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <vector>
 
 #include "raft/base/error.h"
 #include "raft/base/mutex.h"
@@ -92,10 +91,6 @@ class IdentityKeeper : public IdentityGate {
   // The recent refusals, as one line; empty if there are none.
   std::string Refusals() const;
   IdentityStatus Status() const;
-  // True if ids are exchanged, and member `id`, or every member, is known to
-  // have at least kPeerVersionWithIds.
-  bool HasAnnounced(NodeId id) const;
-  bool AllAnnounced() const;
 
  private:
   // What a peer has sent last.
@@ -114,8 +109,6 @@ class IdentityKeeper : public IdentityGate {
   bool ShowsWipe(const PeerIdentity& peer, bool same_cluster) const;
   Contact ContactOf(NodeId id) const;
   Index PublishedAt() const;
-  std::vector<NodeId> Unannounced() const;
-  std::map<NodeId, uint64_t> Versions() const;
   uint64_t ClusterId() const;
 
   const NodeId self_;

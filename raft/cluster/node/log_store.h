@@ -82,8 +82,8 @@ class LogStore {
   // A line for Glance::complaint, or empty. A wrapper forwards this call.
   virtual std::string_view store_problem() const { return {}; }
 
-  // True if the store keeps what SaveIdentity is given. A member without that
-  // has no directory id, and its peers cannot tell when it was wiped.
+  // True if the store keeps what SaveIdentity is given. Without that, peers
+  // cannot tell a restarted member from a wiped one.
   // Node::Start requires it unless the store is volatile, or the identity mode
   // is kOff and the state machine is in memory.
   virtual bool keeps_identity() const { return false; }
@@ -98,8 +98,10 @@ class LogStore {
                 "a log store that keeps an identity must implement "
                 "SaveIdentity");
   }
-  // True if no node restarts on this store. A member stores its lease promise
-  // with its identity, so it makes none unless this or keeps_identity is true.
+  // True if no node restarts on this store. A member that starts on an empty
+  // one counts as new, and so stops if the cluster has known it before. A member
+  // stores its lease promise with its identity, so it makes none unless this or
+  // keeps_identity is true.
   virtual bool is_volatile() const { return false; }
 
   // Writes what it has, and closes. Called from any thread, after all else.

@@ -23,6 +23,7 @@
 #include "raft/cluster/node/log_store.h"
 #include "raft/cluster/node/loop/apply_pipeline.h"
 #include "raft/cluster/node/loop/campaign_timer.h"
+#include "raft/cluster/node/loop/change_completion.h"
 #include "raft/cluster/node/loop/change_gate.h"
 #include "raft/cluster/node/loop/disk_health.h"
 #include "raft/cluster/node/loop/divergence_watch.h"
@@ -131,7 +132,8 @@ class Loop : private Effects {
   Result<void> Step(Message&& message);
   // loop_calls.cc
   CallId Open(uint64_t ticks, Reply reply);
-  void ProposeChange(const Entry& entry, ChangeWaivers waivers, CallId call);
+  void RequestChange(const ChangeGate::Request& request, const Entry& entry);
+  void ProposeChange(ChangeGate::Request request, const Entry& entry);
   void Await(ForwardedCalls::Attempt attempt, ChangeWaivers waivers = {});
   Answer RefusalOf(const Error& error) const;
   Result<void> Admit(const Payload& command);
@@ -145,6 +147,8 @@ class Loop : private Effects {
   void Restore(const SnapshotPtr& snapshot, SnapshotFilePtr file);
   void OnSaved(const Result<SavedSnapshot>& saved);
   TransferContext MakeTransferContext();
+  // Members of etcd take none, and only a node without ids admits those.
+  bool PeersTakeChunks() const { return options_.identity != IdentityMode::kOff; }
   bool AllowsLargeSnapshots() const;
   uint64_t SnapshotDataPerMessage() const;
   // loop_identity.cc
@@ -199,8 +203,9 @@ class Loop : private Effects {
   LeaderWatch leader_watch_{context_};
   TermBound term_bound_{context_, identity_};
   DivergenceWatch divergence_{context_, transport_, apply_.digests()};
-  LeadershipTransfers transfers_{context_};
+  LeadershipTransfers transfers_{context_, health_};
   ChangeGate changes_;
+  ChangeCompletion completion_{context_, apply_, transport_};
 
   LogSizes unapplied_sizes_;  // Of written entries that are not applied.
   uint64_t proposed_bytes_ = 0;  // Admitted in this round, and not written yet.

@@ -46,13 +46,13 @@ struct LastTime {
 // What a node has seen of a peer. Each reader applies its own threshold. Leases
 // and check-quorum belong to the core, and never read this.
 struct PeerRecord {
-  LastTime heard = {};      // Any message.
-  LastTime responded = {};  // To a heartbeat of this member's term.
-  LastTime moved = {};      // Bytes or entries have reached it.
-  LastTime kept_up = {};    // It has reached `commit_to_reach`.
+  LastTime heard = {};    // Any message.
+  LastTime moved = {};    // Bytes or entries have reached it.
+  LastTime kept_up = {};  // It has reached `commit_to_reach`.
   Index commit_to_reach = 0;
-  // From its last heartbeat response.
+  LastTime reported = {};  // Its condition, in a heartbeat response or vote.
   uint64_t condition = 0;
+  // From its last heartbeat response.
   Index applied = 0;
   uint64_t bulk_report = 0;  // Its count of bytes plus 1; 0: it reports none.
   Index snapshot = 0;        // The end of the last one that it was sent.

@@ -80,10 +80,12 @@ class Node : private Receiver {
   // has forwarded a command, Propose soon ends with kUnknown, whereas this
   // sends the command again.
   void ProposeIdempotent(Payload command, uint64_t ticks, Done done);
-  // Changes the membership; applied when this node has made the change. The
-  // leader refuses it with kRejected unless, within an election timeout, each
-  // promoted learner and a quorum of the new voters respond and have all that
-  // was committed at the request. A single voter may add a second.
+  // Changes the membership. Applied when the change is complete: a quorum of
+  // the new voters alone can elect a leader, also after power cuts. With
+  // `may_lose_quorum`, applied when this node has made the change.
+  // The leader refuses it with kRejected unless, within an election timeout,
+  // each promoted learner and a quorum of the new voters respond and have all
+  // that was committed at the request.
   void Change(ConfChangeV2 change, uint64_t ticks, Done done,
               ChangeWaivers waivers = {});
   Answer Change(ConfChangeV2 change, uint64_t ticks,

@@ -50,7 +50,7 @@ inline constexpr size_t kKeptResultsMax = 65'536;
 inline Result<void> AdmitUnlessLowOnSpace(std::string_view /*command*/,
                                           const LogLoad& load) {
   if (!load.low_on_space) return {};
-  return Fail(ErrorCode::kIo, "its disk is nearly full");
+  return Fail(ErrorCode::kIo, "a disk is nearly full");
 }
 
 struct NodeOptions {
@@ -113,7 +113,7 @@ struct NodeOptions {
   // A larger snapshot is not made, and Glance::complaint reports it. The log
   // stays; with a state on disk only up to `log_kept_bytes_max`.
   // There is no limit if the state machine restores in pieces, the log is a
-  // DiskLog, and every member has announced version 0.4.0 or later.
+  // DiskLog, and `identity` is not kOff.
   uint64_t snapshot_bytes_max = kSnapshotDataBytesMax;
   // The bounds in bytes that go with `log_kept` and `log_kept_max`. The second
   // grows to twice the snapshot's size, so that a peer can receive a snapshot

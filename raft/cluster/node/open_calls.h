@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <utility>
@@ -37,6 +38,11 @@ class OpenCalls {
   // See Reply::SetBegun. REQUIRES: Has(call).
   void SetBegun(CallId call) { calls_.at(call).reply.SetBegun(); }
   void Give(CallId call, Answer answer);
+  // The next Give for `call` passes its answer to `next` instead, and the call
+  // stays open. REQUIRES: Has(call).
+  void Intercept(CallId call, std::function<void(Answer)> next) {
+    calls_.at(call).next = std::move(next);
+  }
   void Fail(CallId call, Reason reason, const std::string& detail);
   // Answers all whose deadline is not above `now`.
   void Expire(uint64_t now);
@@ -72,6 +78,7 @@ class OpenCalls {
   struct Call {
     Reply reply;
     uint64_t deadline;
+    std::function<void(Answer)> next = nullptr;
   };
 
   std::map<CallId, Call> calls_;

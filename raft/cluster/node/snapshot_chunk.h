@@ -13,6 +13,7 @@
 
 #include "raft/base/error.h"
 #include "raft/base/payload.h"
+#include "raft/cluster/node/log_store.h"
 #include "raft/cluster/node/snapshot_store.h"
 #include "raft/cluster/node/worker.h"
 #include "raft/driver.h"
@@ -31,11 +32,12 @@ struct TransferContext {
   Transport& transport;
   Worker& loop;
   SnapshotStore* store;  // Null: the log has no snapshot files.
+  const LogStore* log;   // Not null if there is a store.
   const bool& stopped;   // The driver must not be used any more.
   const Index& newest_snapshot;
   std::function<void(const Error&)> halt;
   std::function<void(Message&&)> deliver;  // As if it came from a peer.
-  // The file of the newest snapshot is damaged. Null: `halt` is called.
+  // The file of the newest snapshot is damaged or gone. Null: `halt` is called.
   std::function<void(const Error&)> replace_snapshot = nullptr;
 };
 

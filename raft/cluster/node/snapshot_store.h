@@ -67,7 +67,8 @@ class SnapshotStore {
   uint64_t chunk_bytes() const { return chunk_bytes_; }
   Worker& worker() { return worker_; }
 
-  // These may wait for the disk. `end` identifies a snapshot.
+  // These may wait for the disk. `end` identifies a snapshot. A missing file
+  // gives kBadBytes, as a damaged one does.
   Result<SnapshotFilePtr> Open(EntryId end);
   Result<SnapshotPtr> Load(EntryId end);
   // Writes a part of a snapshot file of `file_bytes` that is being received.
@@ -77,6 +78,8 @@ class SnapshotStore {
                        std::string_view bytes);
   // Syncs and verifies that file. kBadBytes if it is not the snapshot `end`.
   Result<SnapshotFilePtr> Finish(EntryId end);
+  // Receive and Finish, for a snapshot that has arrived in one message.
+  Result<SnapshotFilePtr> ReceiveWhole(const Snapshot& snapshot);
   // Removes a received file, if it is there.
   void Discard(EntryId end);
 
@@ -94,7 +97,8 @@ class SnapshotStore {
 
  private:
   std::string ReceivedPath(EntryId end) const;
-  // REQUIRES for both: the mutex of `files_` is held.
+  // REQUIRES for these: the mutex of `files_` is held.
+  Error ExplainFailure(EntryId end, const Error& error);
   Result<SnapshotFilePtr> OpenPath(const std::string& path);
   void CloseReceived();
 

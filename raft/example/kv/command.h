@@ -10,7 +10,7 @@
 
 namespace kv {
 
-// As Command::since: the client names no position.
+// As Command::since, in entries of release 0.9.0: the client named no position.
 inline constexpr uint64_t kNoPosition = UINT64_MAX;
 
 struct Command {

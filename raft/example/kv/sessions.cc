@@ -30,7 +30,7 @@ void Write(const Clients& clients, const Sink& put) {
   });
 }
 
-bool ReadClients(Reader& reader, Clients& clients) {
+bool ReadClients(Reader& reader, bool keeps_values, Clients& clients) {
   std::vector<Session> sessions;
   bool makes_sense = true;
   // Each round reads at least a byte or fails, so a large count ends early.
@@ -41,7 +41,8 @@ bool ReadClients(Reader& reader, Clients& clients) {
     const uint64_t flags = reader.Number();
     session.outcome.ok = (flags & kOk) != 0;
     session.outcome.found = (flags & kFound) != 0;
-    session.outcome.value = raft::Payload(reader.String());
+    const std::string_view value = reader.String();
+    if (keeps_values) session.outcome.value = raft::Payload(value);
     makes_sense &= flags <= (kOk | kFound) && session.sequence > 0;
     makes_sense &= sessions.empty() || sessions.back().client < session.client;
     sessions.push_back(std::move(session));
@@ -68,6 +69,7 @@ const Session* Sessions::Find(uint64_t client) const {
 }
 
 void Sessions::Put(Session session) {
+  if (!keeps_values()) session.outcome.value = {};
   if (!older_.empty()) older_.Erase(session.client);
   recent_.Put(std::move(session));
   if (recent_.size() >= kept_) older_ = std::exchange(recent_, Clients());
@@ -79,9 +81,11 @@ void Sessions::WriteTo(const Sink& put) const {
 }
 
 bool Sessions::Read(Reader& reader) {
-  if (!ReadClients(reader, recent_)) return false;
+  if (!ReadClients(reader, keeps_values(), recent_)) return false;
   if (reader.Done() || reader.failed()) return true;
-  if (!ReadClients(reader, older_) || older_.empty()) return false;
+  if (!ReadClients(reader, keeps_values(), older_) || older_.empty()) {
+    return false;
+  }
   bool makes_sense = true;
   recent_.ForEach([&](const Session& session) {
     makes_sense &= older_.Find(session.client) == nullptr;

@@ -29,6 +29,10 @@ struct Session {
   friend bool operator==(const Session&, const Session&) = default;
 };
 
+// Whether a session keeps the value that its last command has met. If it does,
+// a deleted value stays in the snapshots.
+enum class SessionValues : uint8_t { kKept, kDropped };
+
 // A value, as Store. All nodes must have the same bound, or they part.
 class Sessions {
  public:
@@ -36,7 +40,11 @@ class Sessions {
 
   // Remembers at least the last `kept` clients that sent a command, and at most
   // twice as many. At least 1.
-  explicit Sessions(size_t kept = kUnbounded) : kept_(kept) {}
+  explicit Sessions(size_t kept = kUnbounded,
+                    SessionValues values = SessionValues::kKept)
+      : kept_(kept), values_(values) {}
+
+  bool keeps_values() const { return values_ == SessionValues::kKept; }
 
   // Null if the client is not known; valid until the next change.
   const Session* Find(uint64_t client) const;
@@ -65,6 +73,7 @@ class Sessions {
   using Clients = SharedMap<Session, &Session::client>;
 
   size_t kept_;
+  SessionValues values_;
   // Once the recent ones are as many as are kept, they are the older ones, and
   // those before them are forgotten. No client is in both.
   Clients recent_;

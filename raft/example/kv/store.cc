@@ -46,7 +46,8 @@ Outcome Store::Apply(const Command& command) {
   if (last != nullptr && command.sequence == last->sequence) {
     return last->outcome;
   }
-  Outcome outcome = Remembered(command, Execute(command));
+  Outcome outcome = Execute(command);
+  if (sessions_.keeps_values()) outcome = Remembered(command, outcome);
   sessions_.Put({command.client, command.sequence, outcome});
   return outcome;
 }
@@ -104,7 +105,8 @@ raft::Result<Store> Store::Restore(std::string_view snapshot,
   return Restore(reader, clients_kept);
 }
 
-raft::Result<Store> Store::Restore(Reader& reader, size_t clients_kept) {
+raft::Result<Store> Store::Restore(Reader& reader, size_t clients_kept,
+                                   SessionValues values) {
   // A list of all pairs would need as much memory again as the map.
   constexpr size_t kBatch = 1024;
   using Pairs = SharedMap<Pair, &Pair::key>;
@@ -120,7 +122,7 @@ raft::Result<Store> Store::Restore(Reader& reader, size_t clients_kept) {
     }
     pairs.push_back({std::move(key), raft::Payload(reader.String())});
   }
-  Store store(clients_kept);
+  Store store(clients_kept, values);
   makes_sense &= store.sessions_.Read(reader);
   if (reader.failed()) {
     return raft::Fail(

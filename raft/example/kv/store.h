@@ -27,12 +27,14 @@ class Store {
   // Remembers the last command of the last `clients_kept` clients (and of some
   // others): what an older client sends again may take effect again. All nodes
   // must have the same number.
-  explicit Store(size_t clients_kept = Sessions::kUnbounded)
-      : sessions_(clients_kept) {}
+  explicit Store(size_t clients_kept = Sessions::kUnbounded,
+                 SessionValues values = SessionValues::kKept)
+      : sessions_(clients_kept, values) {}
 
   // Applies a command, unless its client has a later one applied already; a
-  // repetition of the last one changes nothing and has the same outcome. One
-  // with the sequence 0 is applied each time, and not remembered.
+  // repetition of the last one changes nothing and has the same outcome, but no
+  // value with SessionValues::kDropped. One with the sequence 0 is applied each
+  // time, and not remembered.
   Outcome Apply(const Command& command);
   // The value under `key`; nothing if there is no such key.
   std::optional<raft::Payload> Get(std::string_view key) const;
@@ -61,7 +63,8 @@ class Store {
   static raft::Result<Store> Restore(std::string_view snapshot,
                                      size_t clients_kept = Sessions::kUnbounded);
   // The same for all that `reader` has left.
-  static raft::Result<Store> Restore(Reader& reader, size_t clients_kept);
+  static raft::Result<Store> Restore(Reader& reader, size_t clients_kept,
+                                     SessionValues values = SessionValues::kKept);
 
   // Adds all of it, sessions included.
   void AddTo(raft::Fingerprint& fingerprint) const;

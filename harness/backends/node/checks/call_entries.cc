@@ -60,6 +60,10 @@ void CallEntries::Said(raft::NodeId node, const raft::Message& message) {
   if (message.type != raft::MessageType::kProp || message.from != node) return;
   for (const raft::Entry& entry : message.entries) {
     Counts* const counts = Find(CalledWith(entry).view());
+    if (entry.type != raft::EntryType::kNormal && refusals_[node] > 0) {
+      --refusals_[node];
+      continue;
+    }
     if (counts == nullptr || ++counts->forwarded <= counts->calls) continue;
     events_.Violate("only_calls_are_applied", "node.forwarded_twice",
                     "node {} forwards {} again without a new call, so one call "

@@ -28,6 +28,9 @@ class CallEntries {
   // the entry. Without `counts_entries`, only its messages are counted.
   void Called(const std::string& data, bool counts_entries);
   void Refused(std::string_view data);
+  // A former leader has refused a proposal, which `node` may now send again if
+  // it is a change.
+  void RefusalArrived(raft::NodeId node) { ++refusals_[node]; }
   // The entry at `place` has answered a call, before which `written()` had
   // returned `written_before`.
   void Answered(raft::NodeId node, raft::EntryId place, size_t written_before);
@@ -61,6 +64,7 @@ class CallEntries {
   Events& events_;
   raft::Index followed_ = 0;  // The last entry that a node has handed out.
   std::map<std::string, Counts, std::less<>> counts_;
+  std::map<raft::NodeId, uint64_t> refusals_;
   std::map<std::pair<raft::Index, raft::Term>, Written> written_;
 };
 

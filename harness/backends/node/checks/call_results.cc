@@ -119,6 +119,9 @@ void CallResults::ChangeApplied(const SentCall& call,
   const Committed* const committed = run_.oracle.EntryAt(answer.place);
   if (committed != nullptr && committed->change && committed->change->made &&
       committed->proposed == call.change) {
+    if (run_.settings.old_changes == 0 &&
+        !run_.settings.waivers().may_lose_quorum)
+      run_.promise.Returned(answer.place.index, committed->change->members);
     return;
   }
   run_.events.Violate(kAnswersAreTrue, "node.change_not_made",

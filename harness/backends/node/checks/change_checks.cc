@@ -4,6 +4,7 @@
 #include <set>
 #include <string_view>
 
+#include "raft/transport/node_messages.h"
 #include "raft/wire/conf_change_codec.h"
 
 namespace harness::node_sim {
@@ -27,6 +28,9 @@ std::set<raft::NodeId> VotersAfter(const raft::ConfChangeV2& change,
 void ChangeChecks::Arrived(const raft::ConfChangeV2& change,
                            const raft::Raft& core) {
   const std::string bytes = raft::wire::Encode(change);
+  has_added_a_voter_ |=
+      std::ranges::count(change.changes, raft::ConfChangeType::kAddNode,
+                         &raft::ConfChangeSingle::type) != 0;
   requests_.try_emplace(bytes, responses_, core.log().committed())
       .first->second.is_withheld =
       core.role() == raft::Role::kLeader && run_.settings.old_changes == 0 &&
@@ -60,6 +64,8 @@ void ChangeChecks::NoteResponse(const raft::Message& response) {
   peer.response = ++responses_;
   if (response.type == raft::MessageType::kHeartbeatResp) {
     peer.heartbeat_tick = ticks_;
+    peer.is_sick = raft::ResponseFieldsIn(response).condition >
+                   raft::MemberCondition::kUnfit;
   } else if (!response.reject) {
     peer.acknowledged = std::max(peer.acknowledged, response.index);
   }
@@ -75,17 +81,23 @@ bool ChangeChecks::IsReady(raft::NodeId id, const Request& request,
 
 bool ChangeChecks::HasUnreadyPeer(const raft::Raft& core,
                                   uint64_t ticks) const {
-  return std::ranges::any_of(
-      core.tracker().progress(), [&](const auto& member) {
-        const bool lags = member.progress.match < core.log().committed();
-        // A demoted leader is not promoted while its own disk lags.
-        if (member.id == node_)
-          return lags && !core.tracker().voters().Contains(node_);
-        const auto peer = peers_.find(member.id);
-        return lags || peer == peers_.end() ||
-               peer->second.term != core.term() ||
-               ticks_ - peer->second.heartbeat_tick >= ticks;
-      });
+  // Beside members of etcd a follower judges, too.
+  const bool leads = core.role() == raft::Role::kLeader;
+  if (has_added_a_voter_ && core.tracker().voters().incoming.size() == 1)
+    return leads || run_.settings.old_changes != 0;
+  return leads &&
+         std::ranges::any_of(
+             core.tracker().progress(), [&](const auto& member) {
+               const bool lags = member.progress.match < core.log().committed();
+               // A demoted leader is not promoted while its own disk lags.
+               if (member.id == node_)
+                 return lags && !core.tracker().voters().Contains(node_);
+               const auto peer = peers_.find(member.id);
+               return lags || peer == peers_.end() ||
+                      peer->second.term != core.term() ||
+                      peer->second.is_sick ||
+                      ticks_ - peer->second.heartbeat_tick >= ticks;
+             });
 }
 
 // The core appends no change while another is unfinished, and makes none that
@@ -105,10 +117,8 @@ void ChangeChecks::Check(const raft::ConfChangeV2& change,
   }
   const raft::ChangeWaivers waivers = run_.settings.waivers();
   size_t ready = 0;
-  bool promotes = false;
   for (const raft::NodeId id : after) {
     const bool is_learner = raft::Contains(members.learners, id);
-    promotes |= is_learner;
     if (IsReady(id, request, core.term())) {
       ++ready;
     } else if (is_learner && !waivers.may_promote_lagging_learner) {
@@ -119,15 +129,37 @@ void ChangeChecks::Check(const raft::ConfChangeV2& change,
           node_, id, request.committed);
     }
   }
-  const bool adds_a_second =
-      before.size() == 1 && after.size() == 2 && ready == 1 && !promotes;
-  if (2 * ready > after.size() || adds_a_second || waivers.may_lose_quorum)
-    return;
+  if (waivers.may_lose_quorum) return;
+  if (2 * ready > after.size())
+    return CheckHealth(before, after, request, core);
   run_.events.Violate(kChangesKeepAQuorum, "quorum",
                       "leader {} proposes a membership of {} voters, of which "
                       "{} have responded since the request and acknowledged "
                       "index {}",
                       node_, after.size(), ready, request.committed);
+}
+
+// The leader itself counts as healthy if it stays, and as sick if it leaves.
+void ChangeChecks::CheckHealth(const std::set<raft::NodeId>& before,
+                               const std::set<raft::NodeId>& after,
+                               const Request& request, const raft::Raft& core) {
+  const auto is_healthy = [&](raft::NodeId id) {
+    if (id == node_) return after.contains(id);
+    return IsReady(id, request, core.term()) &&
+           (!peers_[id].is_sick ||
+            (after.contains(id) &&
+             ticks_ - peers_[id].heartbeat_tick > core.config().election_tick));
+  };
+  const auto healthy = std::ranges::count_if(after, is_healthy);
+  if (2 * static_cast<size_t>(healthy) > after.size()) return;
+  for (const raft::NodeId id : before) {
+    if (after.contains(id) || !is_healthy(id)) continue;
+    return run_.events.Violate(
+        kChangesKeepAQuorum, "healthy_quorum",
+        "leader {} gives up the healthy voter {}, and keeps {} voters, of "
+        "which {} are ready and report no sickness",
+        node_, id, after.size(), healthy);
+  }
 }
 
 }  // namespace harness::node_sim

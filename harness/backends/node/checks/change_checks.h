@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 
 #include "harness/backends/node/run_state.h"
@@ -25,7 +26,8 @@ class ChangeChecks {
   // it although it is short enough.
   bool HasWithheld(const raft::ConfChangeV2& change) const;
   // True if a peer has not responded for `ticks`, or lacks a committed entry. A
-  // leader that is no voter counts as its own peer.
+  // leader that is no voter counts as its own peer. Also true if a peer reports
+  // that it is sick, or if a change has named a second voter.
   bool HasUnreadyPeer(const raft::Raft& core, uint64_t ticks) const;
   void CountTick() { ++ticks_; }
 
@@ -41,16 +43,21 @@ class ChangeChecks {
     raft::Index acknowledged = 0;  // In that term.
     uint64_t response = 0;         // The number of its last one.
     uint64_t heartbeat_tick = 0;   // Of its last response to a heartbeat.
+    bool is_sick = false;          // By that response.
   };
 
   void NoteResponse(const raft::Message& response);
   void Check(const raft::ConfChangeV2& change, const raft::Raft& core);
+  void CheckHealth(const std::set<raft::NodeId>& before,
+                   const std::set<raft::NodeId>& after, const Request& request,
+                   const raft::Raft& core);
   bool IsReady(raft::NodeId id, const Request& request, raft::Term term) const;
 
   RunState& run_;
   const raft::NodeId node_;
   uint64_t ticks_ = 0;
   uint64_t responses_ = 0;
+  bool has_added_a_voter_ = false;           // In any request.
   std::map<std::string, Request> requests_;  // By the encoded change.
   std::map<raft::NodeId, Peer> peers_;
 };

@@ -119,13 +119,13 @@ void CoreProbe::Acknowledged(const invariants::Answer& answer) {
   answered_.push_back(answer);
 }
 
-// A workload's own log need not report the end of a read. With a state on disk,
-// a batch may wait for a write that such a log or a full disk holds back.
+// A workload's own log need not report the end of a read. A membership change
+// may wait for a write that such a log or a full disk holds back.
 void CoreProbe::CheckIdle() const {
   const bool has_own_log = run_.workload.open_log != nullptr;
   const auto& batches = run_.member(id_).handed_out().batches;
   if (!batches.empty() && !batches.front().entries.empty() &&
-      !(machine_.opened_at() && (has_own_log || disk_.damage().full))) {
+      !(MayWaitForTheLog() && (has_own_log || disk_.damage().full))) {
     run_.events.Violate("progress", "node.idle_with_batch",
                         "no thread of node {} has a task, but the entries from "
                         "index {} on were handed to the apply thread and are "
@@ -134,6 +134,12 @@ void CoreProbe::CheckIdle() const {
   }
   if (has_own_log) return;
   replication_.CheckIdle(run_.member(id_).View(), driver_->conf_state());
+}
+
+bool CoreProbe::MayWaitForTheLog() const {
+  const auto& batches = run_.member(id_).handed_out().batches;
+  return !batches.empty() && !batches.front().entries.empty() &&
+         batches.front().entries.front().type != raft::EntryType::kNormal;
 }
 
 void CoreProbe::Open() {
@@ -316,6 +322,7 @@ void CoreProbe::Wrote(const raft::SnapshotPtr& snapshot,
   for (const raft::Entry& entry : entries) {
     run_.entries.try_emplace({entry.index, entry.term}, entry);
     run_.call_entries.Wrote(entry);
+    run_.promise.Wrote(entry);
   }
   if (!entries.empty()) output_.written_from = entries.front().index;
   // Raft needs an fsync unless only the commit index has changed.
@@ -330,7 +337,6 @@ void CoreProbe::Wrote(const raft::SnapshotPtr& snapshot,
                             executor_.queued(WorkerId::kAppend) + 1);
 }
 
-// With a state on disk, a batch may wait for the log instead.
 void CoreProbe::CheckStallIsReported(const raft::Glance& glance) {
   constexpr uint64_t kTimeouts = 3;
   const uint64_t rounds = executor_.rounds(WorkerId::kApply);
@@ -338,9 +344,9 @@ void CoreProbe::CheckStallIsReported(const raft::Glance& glance) {
       std::exchange(apply_rounds_, rounds) == rounds &&
       glance.soft_state.role == raft::Role::kLeader &&
       !run_.member(id_).handed_out().batches.empty() &&
-      (!machine_.opened_at() || executor_.queued(WorkerId::kAppend) +
-                                        executor_.queued(WorkerId::kLoop) ==
-                                    0);
+      (!MayWaitForTheLog() || executor_.queued(WorkerId::kAppend) +
+                                      executor_.queued(WorkerId::kLoop) ==
+                                  0);
   stalled_ticks_ = waits ? stalled_ticks_ + 1 : 0;
   // A report of stalled replication alone is about something else.
   const bool complains = glance.problems.stalled_replication

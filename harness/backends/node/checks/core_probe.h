@@ -69,6 +69,8 @@ class CoreProbe final : public raft::Watcher, private StepObserver {
 
  private:
   const raft::Raft& core() const { return driver_->node().core(); }
+  // True if its oldest batch begins with a membership change.
+  bool MayWaitForTheLog() const;
   void Open();
   // Closes the step, and opens the next unless the run or the node has ended.
   bool Reopen();

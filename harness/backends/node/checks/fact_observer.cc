@@ -35,10 +35,12 @@ void FactObserver::Observe() {
     facts.Note(node_, Fact::kIsRefilling,
                core().log().TermAt(applied).value_or(0) <= forgotten);
   }
-  facts.Note(
-      node_, Fact::kHasUnreadyPeer,
-      core().role() == raft::Role::kLeader && MayHoldAChange() &&
-          changes_.HasUnreadyPeer(core(), core().config().election_tick));
+  // A change also waits for the transfer that it has begun.
+  has_new_change_ |=
+      core().lead_transferee() != raft::kNone && MayHoldAChange();
+  facts.Note(node_, Fact::kHasUnreadyPeer,
+             MayHoldAChange() && changes_.HasUnreadyPeer(
+                                     core(), core().config().election_tick));
 }
 
 void FactObserver::CountTick() {
@@ -59,7 +61,14 @@ bool FactObserver::MayHoldAChange() const {
 }
 
 void FactObserver::ChangeArrived(const raft::ConfChangeV2& change) {
-  if (!run_.settings.ChecksChanges()) return;
+  const bool may_take_vote =
+      change.changes.empty() ||
+      std::ranges::any_of(change.changes, [this](const auto& one) {
+        return one.node_id == node_ &&
+               (one.type == raft::ConfChangeType::kRemoveNode ||
+                one.type == raft::ConfChangeType::kAddLearnerNode);
+      });
+  if (may_take_vote) run_.facts.RequestTransfer(node_);
   run_.facts.Note(node_, Fact::kMayHoldAChange, MayHoldAChange());
   has_new_change_ = true;
   changes_.Arrived(change, core());
@@ -67,7 +76,10 @@ void FactObserver::ChangeArrived(const raft::ConfChangeV2& change) {
 
 void FactObserver::ObserveDisk() {
   observed_at_ = executor_.Now();
-  if (disk_.is_limited()) limited_at_ = observed_at_;
+  if (disk_.is_limited()) {
+    limited_at_ = observed_at_;
+    was_limited_ = true;
+  }
   // The simulator does not know the limits of a workload's own log.
   run_.facts.Note(node_, Fact::kDiskIsLimited,
                   limited_at_ || run_.workload.open_log != nullptr);
@@ -85,7 +97,14 @@ void FactObserver::Delivered(const raft::Message& message) {
     if (entry.type == raft::EntryType::kNormal) return;
     const auto change = raft::wire::DecodeConfChangeEntry(entry);
     if (change) ChangeArrived(*change);
-  } else if (raft::RefusalIn(message)) {
+  } else if (const auto refusal = raft::RefusalIn(message)) {
+    // A change then waits for the next leader.
+    if ((has_new_change_ || change_taken_at_) &&
+        refusal->reason == std::to_underlying(raft::Reason::kNoLeader)) {
+      run_.facts.Note(node_, Fact::kMayHoldAChange, MayHoldAChange());
+      has_new_change_ = true;
+      run_.call_entries.RefusalArrived(node_);
+    }
     run_.facts.Note(
         node_, Fact::kPeerHadOtherTerm,
         run_.world->member(message.from).View().term != core().term());
@@ -97,7 +116,9 @@ void FactObserver::NoteIdle() {
   has_transfer_request_ = false;
   if (std::exchange(idle_at_tick_, ticks()) != ticks()) ++loop_ticks_;
   if (std::exchange(has_new_change_, false)) change_taken_at_ = loop_ticks_;
-  if (disk_.is_limited()) {
+  // A check behind queued writes does not measure the room, so the time counts
+  // from the first idle moment without the limit.
+  if (std::exchange(was_limited_, disk_.is_limited()) || was_limited_) {
     limited_at_ = executor_.Now();
   } else if (limited_at_ && observed_at_ >= *limited_at_ + kSpaceIsStaleFor) {
     limited_at_.reset();

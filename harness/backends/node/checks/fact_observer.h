@@ -68,6 +68,7 @@ class FactObserver {
   std::chrono::nanoseconds observed_at_{0};
   // When the disk was last seen with a limit, until the node must know better.
   std::optional<std::chrono::nanoseconds> limited_at_;
+  bool was_limited_ = false;  // Since the node was last idle.
 };
 
 }  // namespace harness::node_sim

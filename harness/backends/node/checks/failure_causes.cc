@@ -61,8 +61,7 @@ causes::Evidence EvidenceOf(const FailedCall& failed) {
       .since = call.began_at,
       .peer = call.leader,
       .request = {.kind = call.kind,
-                  .is_checked_change = call.kind == CallKind::kChange &&
-                                       settings.ChecksChanges(),
+                  .is_checked_change = call.kind == CallKind::kChange,
                   .leaves_joint = call.change.changes.empty(),
                   .is_invalid = IsInvalid(failed),
                   .is_unsafe = MayBeUnsafe(failed),

@@ -92,8 +92,11 @@ class Impostor {
     process_.reset();
 
     process_ = std::make_unique<Process>(disk_, ++starts_, cluster_);
-    raft::Result<void> started =
-        process_->Launch(options_, DiskOptionsOf(run_.settings), machine_);
+    Process::OpenLog open_log;
+    if (run_.has_volatile_logs())
+      open_log = [](raft::Executor&) { return NewVolatileLog(); };
+    raft::Result<void> started = process_->Launch(
+        options_, DiskOptionsOf(run_.settings), machine_, open_log);
     if (started) process_->Drain();
     return started;
   }
@@ -104,7 +107,7 @@ class Impostor {
                options_.config.id, started.error().Text());
   }
 
-  // Checks that `evidence` stops it, and that it stays stopped.
+  // Checks that `evidence` stops it, and that a durable log keeps it stopped.
   void ExpectStop(const Packet& evidence, std::string_view loss) {
     const raft::NodeId id = options_.config.id;
     process_->sent().clear();
@@ -132,7 +135,7 @@ class Impostor {
                           id, loss);
     }
     (void)process_->Exit();
-    if (TryStart()) {
+    if (!run_.has_volatile_logs() && TryStart()) {
       run_.events.Violate(kLostMembersStop, "restarts",
                           "node {} starts again after a message showed that "
                           "its directory was {}",

@@ -49,8 +49,7 @@ void SnapshotLimits::CheckRound(raft::Index applied, raft::Index loaded) {
   if (!machine_.opened_at()) CheckSize(std::max(before, loaded));
 }
 
-// A snapshot may be larger once all members have announced that they take it in
-// chunks, which needs ids.
+// A snapshot may be larger if it travels in chunks, which needs ids.
 bool SnapshotLimits::IsSizeLimited() const {
   return settings_.identity == std::to_underlying(raft::IdentityMode::kOff) ||
          !machine_.RestoresInPieces();

@@ -195,7 +195,6 @@ class KeyScript final : public Script {
   }
 
   Exchange Write(Random& random) {
-    constexpr size_t kRememberedBytes = 2048;
     const bool deletes = random.Below(compat() ? 16 : 4) == 0;
     const Key key = DrawKey(/*may_be_plain=*/!deletes, random);
     const std::string value = deletes ? "" : DrawValue(random);
@@ -210,12 +209,12 @@ class KeyScript final : public Script {
       if (!condition.holds) exchange.status = 412;
     }
     const bool has_session = random.Below(compat() ? 16 : 2) == 0;
-    if (has_session) AddSession(exchange, random);
+    if (has_session) AddSession(exchange);
     if (compat() && (deletes || !exchange.request.fields.empty() ||
                      value.contains(kNoUtf8)))
       return {.request = exchange.request, .status = 422};
-    if (exchange.status == 412 && key.value &&
-        (!has_session || key.value->size() < kRememberedBytes))
+    // The response to a repeated write has no tag.
+    if (exchange.status == 412 && key.value && !has_session)
       exchange.parts.push_back(Field("ETag", TagOf(*key.value)));
     if (has_session) PlanRetry(exchange, random);
 
@@ -233,17 +232,13 @@ class KeyScript final : public Script {
     return exchange;
   }
 
-  // Without a position, only the first write of a client is valid, and an
-  // eviction lets its retry take effect again.
-  void AddSession(Exchange& exchange, Random& random) {
+  // After an eviction, the outcome of a retry is unknown.
+  void AddSession(Exchange& exchange) {
     constexpr uint64_t kFirstClient = uint64_t{1} << 40U;
-    const bool evicts = settings_.sessions_kept != 0;
-    exchange.request.fields +=
-        fmt::format("Client-Id: {}\r\nClient-Sequence: {}\r\n",
-                    kFirstClient + number_, ++sequence_);
-    if (evicts || random.Below(4) != 0)
-      exchange.request.fields += fmt::format("Client-Since: {}\r\n", seen_);
-    exchange.is_idempotent = !evicts;
+    exchange.request.fields += fmt::format(
+        "Client-Id: {}\r\nClient-Sequence: {}\r\nClient-Since: {}\r\n",
+        kFirstClient + number_, ++sequence_, seen_);
+    exchange.is_idempotent = settings_.sessions_kept == 0;
   }
 
   // A retry has the first result, and no effect. That of an earlier write has

@@ -64,6 +64,8 @@ std::string Memberships::AddressOf(NodeId id, raft::Index index) const {
 
 // Without an index, later changes may have followed. Only a removal is final.
 void Memberships::CheckAcknowledged(const Call& call, raft::Index index) {
+  if (call.kind == Call::Kind::kRemove && run_.settings.compat == 0)
+    gone_.insert(call.member);
   if (index == 0 && call.kind == Call::Kind::kRemove && WasRemoved(call.member))
     return;
   if (index == 0 || !changes_.contains(index)) {
@@ -77,7 +79,11 @@ void Memberships::CheckAcknowledged(const Call& call, raft::Index index) {
     const std::string_view after = RoleIn(MembersAt(index), id);
     const std::string_view wanted =
         id == call.member ? RoleAfter(call, before) : before;
-    if (after == wanted) continue;
+    // A second voter begins as a learner, except with --compat.
+    const bool is_staged = id == call.member && after == kLearner &&
+                           call.kind == Call::Kind::kAddVoter &&
+                           MembersAt(index).voters.size() == 1;
+    if (after == wanted || is_staged) continue;
     return run_.events.Violate(
         kMembersMatchRequests, "role",
         "after the request to {} member {}, member {} is {} instead of {}",

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -24,6 +25,9 @@ class Memberships {
   // `json` is the list of members at `index`.
   void CheckList(NodeId at, raft::Index index, std::string_view json);
   bool WasRemoved(NodeId id) const;
+  // True if a client has seen its removal succeed. The cluster must then do
+  // without it.
+  bool MayBeGone(NodeId id) const { return gone_.contains(id); }
   // The newest address of a member at `index`; empty if it has none.
   std::string AddressOf(NodeId id, raft::Index index = raft::kUnlimited) const;
 
@@ -49,6 +53,7 @@ class Memberships {
   Run& run_;
   std::map<raft::Index, Made> changes_ = {{0, {}}};
   Micros changed_at_ = 0;
+  std::set<NodeId> gone_;
 };
 
 }  // namespace harness::server_sim

@@ -70,6 +70,8 @@ ReplyCauses::Attempt ReplyCauses::Begin(const Call& call) {
     run_.facts().RequestTransfer(call.at);
     run_.facts().Note(call.at, Fact::kTransferRequested, open_transfers_++ > 0);
   }
+  if (call.kind == Call::Kind::kRemove)
+    run_.facts().RequestTransfer(call.member);
   ++open_[call.at];
   NoteLimits(call.at);
   return {run_.now(), servers_.incarnation(call.at)};
@@ -236,7 +238,7 @@ void ReplyCauses::CheckStatus(const Call& call, const Attempt& attempt,
   run_.ReportLast(call.at, std::move(violation));
 }
 
-// A put in a session may take a read and then a write, each through the leader.
+// The first put in a session may take two writes, each through the leader.
 // Half a timeout covers the bursts on a link that fall between two looks.
 void ReplyCauses::CheckWait(const Call& call, const Attempt& attempt) {
   const Settings& settings = run_.settings;

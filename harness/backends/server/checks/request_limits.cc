@@ -34,13 +34,7 @@ bool IsPastALimit(Run& run, const Call& call, unsigned status) {
     if (status == 431) run.events.Reach(Milestone::kHeadTooLong);
     if (status == limit.refusal) return true;
     if (limit.bytes <= limit.most) continue;
-    // The quota or an evicted session may stop a command before the node sees
-    // it.
-    const bool is_stopped_earlier =
-        status == 507 || (status == 504 && settings.sessions_kept != 0 &&
-                          call.kind == Call::Kind::kSessionPut);
-    if (status == 503 || (is_stopped_earlier && limit.part == "command"))
-      return true;
+    if (status == 503) return true;
     run.events.Violate(
         node_sim::kResourcesAreBounded, limit.part,
         "member {} answered a {} of {} bytes with status {}; the limit is {}",

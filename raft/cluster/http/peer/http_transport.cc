@@ -10,6 +10,7 @@
 #include "raft/base/check.h"
 #include "raft/cluster/http/net/address.h"
 #include "raft/cluster/http/peer/members.h"
+#include "raft/cluster/http/peer/peer_checks.h"
 #include "raft/cluster/http/peer/peer_requests.h"
 #include "raft/cluster/http/peer/peer_routes.h"
 #include "raft/cluster/http/web/client.h"
@@ -26,9 +27,10 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
         members_(options_.outbox) {
     OriginPolicy& policy = server_options_.origin_policy;
     policy.check_origin = true;
+    policy.trusted_header = kPeerHeader;
+    policy.open_paths.emplace_back(kProbingPath);
     // Without TLS, a web page could read the streams by DNS rebinding.
     if (server_options_.tls == nullptr) {
-      policy.allowed_hosts.push_back(server_options_.host);
       const Result<Address> own = ParseAddress(options_.own.address);
       if (own) policy.allowed_hosts.push_back(own->host);
     }

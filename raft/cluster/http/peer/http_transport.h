@@ -61,8 +61,7 @@ class HttpTransport : public PeerTransport {
   void ServeMembers(ApplicationHandler handler);
   // Sends `body` once to the application on member `id`. `done` runs on the
   // loop, with kUnavailable if nothing was sent. Status 412 is the other
-  // transport's refusal, and a member of 0.3.0 responds with 404. Stop drops
-  // `done` without calling it.
+  // transport's refusal. Stop drops `done` without calling it.
   void CallMember(NodeId id, std::string body, Milliseconds patience,
                   MoveOnlyFunction<void(Result<Response>)> done);
 

@@ -31,10 +31,19 @@ std::optional<PeerIdentity> IdentityIn(const Headers& headers, NodeId from,
   std::string_view rest = headers.Get(kIdentityHeader);
   if (rest.empty()) return ids;
   uint64_t joining = 0;
-  const std::array fields = {
-      &ids.version,   &ids.from,         &ids.to,
-      &joining,       &ids.founders,     &ids.history,
-      &ids.directory, &ids.published_at, &ids.receiver_directory};
+  uint64_t recovered = 0;
+  uint64_t log = 0;
+  const std::array fields = {&ids.version,
+                             &ids.from,
+                             &ids.to,
+                             &joining,
+                             &ids.founders,
+                             &ids.history,
+                             &ids.directory,
+                             &ids.published_at,
+                             &ids.receiver_directory,
+                             &recovered,
+                             &log};
   const auto next = [&rest] {
     const std::string_view word = rest.substr(0, rest.find(' '));
     rest.remove_prefix(std::min(rest.size(), word.size() + 1));
@@ -46,9 +55,7 @@ std::optional<PeerIdentity> IdentityIn(const Headers& headers, NodeId from,
     *field = *value;
   }
   ids.joining = joining != 0;
-  // The header of release 0.4.0 ends here.
-  ids.recovered = next() == 1;
-  const uint64_t log = next().value_or(0);
+  ids.recovered = recovered != 0;
   if (log <= std::to_underlying(LogUse::kUsed)) {
     ids.log = static_cast<LogUse>(log);
   }
@@ -62,10 +69,12 @@ Identity WithCluster(Identity own, uint64_t cluster) {
 
 template <typename Make>
 Request Identified(const PeerOptions& options, NodeId peer, const Make& make) {
-  if (options.gate == nullptr) return make(options.own);
-  const PeerIdentity ids = options.gate->IdentityFor(peer);
-  Request request = make(WithCluster(options.own, ids.cluster));
-  request.headers.Add(kIdentityHeader, HeaderValue(ids));
+  std::optional<PeerIdentity> ids;
+  if (options.gate != nullptr) ids = options.gate->IdentityFor(peer);
+  Request request =
+      make(ids ? WithCluster(options.own, ids->cluster) : options.own);
+  if (ids) request.headers.Add(kIdentityHeader, HeaderValue(*ids));
+  request.headers.Add(kPeerHeader, "1");
   return request;
 }
 
@@ -114,8 +123,6 @@ std::optional<Response> RefuseSender(const PeerOptions& options,
   return refusal;
 }
 
-// A joining member repeats the sender's cluster id, or a leader of release
-// 0.3.0 would hang up before the member has learned that id.
 void AddOwnIdentity(const PeerOptions& options, const PeerIdentity& sender,
                     Headers& headers) {
   if (!headers.Get(kClusterHeader).empty()) return;
@@ -123,8 +130,7 @@ void AddOwnIdentity(const PeerOptions& options, const PeerIdentity& sender,
     return headers.Add(kClusterHeader, IdText(options.own.cluster));
   }
   const PeerIdentity ids = options.gate->IdentityFor(sender.from);
-  headers.Add(kClusterHeader,
-              IdText(ids.joining ? sender.cluster : ids.cluster));
+  headers.Add(kClusterHeader, IdText(ids.cluster));
   headers.Add(kIdentityHeader, HeaderValue(ids));
 }
 

@@ -16,6 +16,9 @@
 namespace raft::http {
 
 inline constexpr std::string_view kIdentityHeader = "X-Raftproof-Identity";
+// OriginPolicy::trusted_header of the peer port. A member need not know every
+// name under which its peers reach it.
+inline constexpr std::string_view kPeerHeader = "Sec-Raftproof-Peer";
 
 // PostRequest and StreamRequest for `peer`, with this node's ids.
 Request IdentifiedPost(const PeerOptions& options, NodeId peer);

@@ -35,6 +35,7 @@ class StreamReceiver {
   void SetHears(bool hears);
   Result<void> Look(const Response& head);
   Client::OnBytes Reader();
+  Result<void> ReadRefusal(std::string_view bytes);
   // Calls `read` with the bytes that are verified.
   template <typename Read>
   Result<void> Unwrap(std::string_view bytes, const Read& read);
@@ -50,6 +51,7 @@ class StreamReceiver {
   std::optional<CheckedBlockReader> blocks_;  // If the stream has them.
   PeerIdentity speaker_;      // As it was when the stream began.
   uint64_t heard_bytes_ = 0;  // On all streams.
+  std::string refusal_;       // While one is being read.
   std::string rejection_;
   std::string last_problem_;  // Logged already.
 };

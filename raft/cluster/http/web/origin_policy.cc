@@ -1,5 +1,7 @@
 #include "raft/cluster/http/web/origin_policy.h"
 
+#include <sys/utsname.h>
+
 #include <algorithm>
 
 #include "raft/cluster/http/web/request_checks.h"
@@ -32,6 +34,7 @@ bool AllowsHost(const OriginPolicy& policy, std::string_view host) {
            (policy.more_hosts && ListsHost(policy.more_hosts(), name));
   };
   return host.empty() || IsIpAddress(std::string(host)) || is_named(host) ||
+         ListsHost(policy.allowed_hosts, "*") ||
          (host.ends_with('.') && is_named(host.substr(0, host.size() - 1)));
 }
 
@@ -52,6 +55,17 @@ bool AllowsOrigin(const OriginPolicy& policy, const Address& origin,
 
 }  // namespace
 
+OriginPolicy WithOwnNames(OriginPolicy policy, const std::string& host,
+                          bool has_tls) {
+  policy.own_hosts.push_back(host);
+  if (has_tls && policy.allowed_hosts.empty()) return policy;
+  utsname system{};
+  const std::string machine = uname(&system) == 0 ? system.nodename : "";
+  policy.allowed_hosts.push_back(machine);
+  policy.allowed_hosts.push_back(machine.substr(0, machine.find('.')));
+  return policy;
+}
+
 std::optional<Address> ParseOrigin(std::string_view text) {
   if (text.ends_with('/')) text.remove_suffix(1);
   Result<Address> address = ParseAddress(text);
@@ -68,7 +82,9 @@ std::optional<Response> RefuseForeign(const OriginPolicy& policy,
                                       const std::function<Address()>& local) {
   const std::string_view host = HostIn(request.headers.Get("Host"));
   if (!policy.allowed_hosts.empty() && !AllowsHost(policy, host) &&
-      std::ranges::count(policy.open_paths, request.path()) == 0) {
+      std::ranges::count(policy.open_paths, request.path()) == 0 &&
+      (policy.trusted_header.empty() ||
+       request.headers.Get(policy.trusted_header).empty())) {
     return Refusal(421, "the Host header names no host of this server: add '" +
                             std::string(host) + "' to " + policy.hosts_setting);
   }

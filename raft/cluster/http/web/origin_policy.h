@@ -22,20 +22,29 @@ namespace raft::http {
 struct OriginPolicy {
   // Refuse with 403 a request other than GET and HEAD that has an Origin,
   // unless it is one of the server's own or in `origins`.
-  bool check_origin = false;
+  bool check_origin = true;
   std::vector<std::string> own_hosts = {};
   std::vector<Address> origins = {};
-  // Unless this is empty, refuse with 421 a request whose Host is a name other
-  // than these, `localhost`, the server's own and those of `origins`. An IP
-  // address cannot be rebound, and a browser always sends a Host.
+  // Refuse with 421 a request whose Host is a name other than these,
+  // `localhost`, the server's own and those of `origins`. An IP address cannot
+  // be rebound, and a browser always sends a Host. "*" allows every name.
+  // Server::Open adds the machine's name. With TLS a page of another site fails
+  // the handshake, so there an empty list turns the check off.
   std::vector<std::string> allowed_hosts = {};
   // Returns further names, which may change. Called on the server's loop.
   std::function<std::vector<std::string>()> more_hosts = nullptr;
   // Paths that are served under any Host.
   std::vector<std::string> open_paths = {};
+  // A request with this header is served under any Host. The name must begin
+  // with `Sec-`, which a browser lets no page set. Empty: none.
+  std::string trusted_header = {};
   // Where the refusal says that a name can be added.
   std::string hosts_setting = "OriginPolicy::allowed_hosts";
 };
+
+// Returns `policy` with the names of a server that listens at `host`.
+OriginPolicy WithOwnNames(OriginPolicy policy, const std::string& host,
+                          bool has_tls);
 
 // Reads SCHEME://HOST or SCHEME://HOST:PORT; nothing if it is neither.
 std::optional<Address> ParseOrigin(std::string_view text);

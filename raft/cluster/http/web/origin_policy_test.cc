@@ -45,8 +45,27 @@ TEST(OriginPolicy, RefusesChangesFromOtherOriginsWhateverTheHost) {
     EXPECT_EQ(StatusAt("10.0.0.1", Checking(), "POST", headers), 403U)
         << origin;
     EXPECT_EQ(StatusAt("10.0.0.1", Checking(), "GET", headers), 200U) << origin;
-    EXPECT_EQ(StatusAt("10.0.0.1", {}, "POST", headers), 200U) << origin;
+    EXPECT_EQ(StatusAt("10.0.0.1", {}, "POST", headers), 403U) << origin;
+    EXPECT_EQ(StatusAt("10.0.0.1", {.check_origin = false}, "POST", headers),
+              200U);
   }
+}
+
+TEST(OriginPolicy, WithoutTlsAServerRefusesForeignHostsByDefault) {
+  const auto status = [](const OriginPolicy& policy, bool tls,
+                         Headers headers) {
+    return StatusAt("10.0.0.1", WithOwnNames(policy, "own.test", tls), "GET",
+                    std::move(headers));
+  };
+  const Headers foreign{{"Host", "other.test"}};
+  EXPECT_EQ(status({}, false, foreign), 421U);
+  EXPECT_EQ(status({}, false, {{"Host", "own.test"}}), 200U);
+  EXPECT_EQ(status({}, true, foreign), 200U);
+  EXPECT_EQ(status({.allowed_hosts = {"*"}}, false, foreign), 200U);
+  const OriginPolicy peers = {.trusted_header = "Sec-Peer"};
+  EXPECT_EQ(status(peers, false, foreign), 421U);
+  EXPECT_EQ(status(peers, false, {{"Host", "other.test"}, {"Sec-Peer", "1"}}),
+            200U);
 }
 
 TEST(OriginPolicy, AnAllowListRefusesOtherHostsForReadsToo) {

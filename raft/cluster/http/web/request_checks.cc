@@ -43,6 +43,16 @@ bool TakeAuthority(Request& request) {
 }
 
 bool IsAuthority(std::string_view text) {
+  const bool is_literal = text.starts_with('[');
+  const size_t end = is_literal ? text.find(']') : text.find(':');
+  if (is_literal && end == std::string_view::npos) return false;
+  const std::string_view port =
+      text.substr(std::min(text.size(), is_literal ? end + 1 : end));
+  if (!port.empty() &&
+      (!port.starts_with(':') ||
+       port.find_first_not_of("0123456789", 1) != std::string_view::npos)) {
+    return false;
+  }
   return std::ranges::none_of(text, [](char c) {
     return c <= ' ' || c == '/' || c == '?' || c == '#' || c == '@';
   });

@@ -74,6 +74,8 @@ Result<std::unique_ptr<Server>> Server::Open(Loop& loop, Handler& handler,
       std::min(options.limits.connections_max, files - TurnedAwayMax(files));
   RAFT_CHECK(options.limits.connections_max > 0,
              "connections_max must be positive (port {})", options.port);
+  options.origin_policy = WithOwnNames(std::move(options.origin_policy),
+                                       options.host, options.tls != nullptr);
   auto state = std::make_shared<State>(loop, handler, std::move(options));
   auto listener =
       Listener::Open(loop, state->options.host, state->options.port,

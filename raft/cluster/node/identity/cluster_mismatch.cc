@@ -83,8 +83,8 @@ std::string ClusterMismatch(const PeerIdentity& own, const PeerIdentity& peer) {
         "The cluster was created again while a member kept its old data "
         "directory";
   } else if (peer.version == 0 && own.history != 0) {
-    return "it sends no ids, so it belongs to another cluster or runs a "
-           "version older than 0.4.0, which cannot apply this cluster's log";
+    return "it sends no ids, so it belongs to another cluster, or has its "
+           "identity checks off";
   } else if (Predates(own, peer) || Predates(peer, own)) {
     cause = "it belongs to another cluster with the same cluster id";
   } else {

@@ -107,7 +107,6 @@ PeerIdentity IdentityKeeper::IdentityFor(NodeId to) const {
 }
 
 PeerIdentity IdentityKeeper::IdentityForLocked(NodeId to) const {
-  const LogUse log = unused_ ? LogUse::kUnused : LogUse::kUsed;
   const auto& directories = record_.registry.directories;
   const auto known = directories.find(to);
   return {
@@ -122,7 +121,7 @@ PeerIdentity IdentityKeeper::IdentityForLocked(NodeId to) const {
       .published_at = PublishedAt(),
       .receiver_directory = known == directories.end() ? 0 : known->second.id,
       .recovered = record_.recovered,
-      .log = record_.directory == 0 ? LogUse::kUnknown : log};
+      .log = unused_ ? LogUse::kUnused : LogUse::kUsed};
 }
 
 // A later publication wins: this member has missed that the id was removed and
@@ -131,7 +130,8 @@ std::string IdentityKeeper::DirectoryMismatch(const PeerIdentity& peer) const {
   const auto& directories = record_.registry.directories;
   const auto known = directories.find(peer.from);
   if (known == directories.end() || known->second.id == peer.directory ||
-      peer.published_at > known->second.index) {
+      peer.published_at > known->second.index ||
+      peer.directory == kCopiedDirectory) {
     return {};
   }
   return fmt::format(
@@ -147,6 +147,7 @@ bool IdentityKeeper::ShowsWipe(const PeerIdentity& peer,
                                bool same_cluster) const {
   return peer.to == self_ && peer.receiver_directory != 0 &&
          peer.receiver_directory != record_.directory && PublishedAt() == 0 &&
+         record_.directory != kCopiedDirectory &&
          (same_cluster || (unused_ && !peer.in_response));
 }
 
@@ -263,7 +264,7 @@ void IdentityKeeper::SetMembers(const ConfState& members, Index index) {
   for (const NodeId id : before) {
     if (!members_.contains(id)) peers_.erase(id);
   }
-  // A member of 0.3.0 that is still started as a joiner has nothing to learn.
+  // A voter on data of 0.3.0 that is started as a joiner has nothing to learn.
   // A learner may run on a copy of another member's log, and still has to.
   if (record_.joining && members_.contains(self_) &&
       std::ranges::count(members.learners, self_) == 0) {
@@ -297,25 +298,9 @@ void IdentityKeeper::TakeSnapshotContext(std::string_view context) {
   unsaved_ = true;
 }
 
-// Members of older versions cannot be part of a cluster with a derived id, nor
-// of one that has published ids.
-std::vector<NodeId> IdentityKeeper::Unannounced() const {
-  const bool derived =
-      record_.founders != 0 && record_.cluster == record_.founders;
-  std::vector<NodeId> ids;
-  if (derived || record_.registry.history != 0) return ids;
-  for (const NodeId id : members_) {
-    if (ContactOf(id).version < kPeerVersionWithIds) ids.push_back(id);
-  }
-  return ids;
-}
-
 std::optional<std::string> IdentityKeeper::Proposal(uint64_t history) const {
   const std::lock_guard lock(mutex_);
-  // A leader that cannot store ids may have forgotten the published ones.
-  if (!transport_cluster_ || record_.directory == 0 || !Unannounced().empty()) {
-    return std::nullopt;
-  }
+  if (!transport_cluster_) return std::nullopt;
   const IdRegistry& registry = record_.registry;
   IdRegistry news{.history = registry.history};
   for (const NodeId id : members_) {
@@ -386,12 +371,13 @@ std::string IdentityKeeper::Refusals() const {
 
 IdentityStatus IdentityKeeper::Status() const {
   const std::lock_guard lock(mutex_);
+  std::map<NodeId, uint64_t> versions;
+  for (const NodeId id : members_) versions[id] = ContactOf(id).version;
   return {.enabled = transport_cluster_.has_value(),
           .cluster = ClusterId(),
           .directory = record_.directory,
           .registry = record_.registry,
-          .unannounced = Unannounced(),
-          .versions = Versions()};
+          .versions = std::move(versions)};
 }
 
 }  // namespace raft

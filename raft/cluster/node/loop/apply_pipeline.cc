@@ -48,27 +48,43 @@ void ApplyPipeline::HandOut(Effects& effects, bool others_use_machine) {
     if (loop_.options.watcher != nullptr)
       loop_.options.watcher->HandedOut(batch);
     ++batches_out_;
-    if (!std::exchange(must_store_refusal_, false)) {
+    const bool changes_voters =
+        batch.change && batch.change->made && ChangesVoters(entries.front());
+    if (changes_voters) voters_changed_at_ = last_change_;
+    const bool is_refused = std::exchange(must_store_refusal_, false);
+    if (!is_refused && (!changes_voters || last_change_ <= commit_at_start_)) {
       Post(std::move(batch));
       continue;
     }
     held_ = {std::move(batch), loop_.driver.unsynced()};
-    if (const Result<void> stored = StoreRefusal(last_change_); !stored) {
+    if (const Result<void> stored = StoreChange(last_change_, is_refused);
+        !stored) {
       loop_.halt(stored.error());
     }
     return;
   }
 }
 
+// Each initial member is created with the initial entries committed.
+bool ApplyPipeline::ChangesVoters(const Entry& entry) const {
+  return voters_before_ != loop_.core().tracker().voters() &&
+         (entry.term > 1 || entry.type != EntryType::kConfChange);
+}
+
 // A log reports no completion for its identity, but stores it before any later
 // write.
-Result<void> ApplyPipeline::StoreRefusal(Index index) {
+Result<void> ApplyPipeline::StoreChange(Index index, bool is_refused) {
   LogStore& log = loop_.log;
-  identity_.AddRefusedChange(index, log.view().FirstIndex());
-  Result<void> saved = log.SaveIdentity(identity_.TakeUnsaved().value());
-  if (!saved) return saved;
+  if (is_refused) {
+    identity_.AddRefusedChange(index, log.view().FirstIndex());
+    Result<void> saved = log.SaveIdentity(identity_.TakeUnsaved().value());
+    if (!saved) return saved;
+  }
   const Result<InitialState> state = log.view().Load();
   if (!state) return std::unexpected(state.error());
+  RAFT_CHECK(state->hard_state.commit >= index,
+             "entry {} is applied, but the log has the commit index {}", index,
+             state->hard_state.commit);
   return log.Write(nullptr, {}, &state->hard_state, /*waits=*/true);
 }
 
@@ -96,6 +112,7 @@ void ApplyPipeline::Post(Batch batch) {
 }
 
 bool ApplyPipeline::Accepts(const Entry& entry, const ConfChangeV2& change) {
+  voters_before_ = loop_.core().tracker().voters();
   const bool replayed = entry.index <= loop_.durable.index.value_or(0);
   change_ = {.change = change,
              .made = replayed ? !identity_.IsRefusedChange(entry.index)
@@ -152,6 +169,7 @@ ApplyProgress ApplyPipeline::Progress(bool querying) const {
 
 void ApplyPipeline::Restore(const SnapshotPtr& snapshot, SnapshotFilePtr file) {
   loop_.calls.SkipTo(snapshot->index);
+  voters_changed_at_ = std::max(voters_changed_at_, snapshot->index);
   if (restoring()) {
     next_snapshot_ = snapshot;
     std::swap(next_file_, file);

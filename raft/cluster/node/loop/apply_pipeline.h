@@ -18,6 +18,7 @@
 #include "raft/cluster/node/snapshot_store.h"
 #include "raft/cluster/state_machine.h"
 #include "raft/driver.h"
+#include "raft/quorum/joint.h"
 #include "raft/types.h"
 
 namespace raft {
@@ -33,7 +34,10 @@ class ApplyPipeline {
       : loop_(loop),
         machine_(machine),
         identity_(identity),
-        finish_(std::move(finish)) {}
+        finish_(std::move(finish)),
+        commit_at_start_(
+            loop.log.view().Load().value_or(InitialState()).hard_state.commit) {
+  }
 
   // Hands out the committed entries that may go. `others_use_machine` is true
   // while the apply thread has a query or takes a snapshot.
@@ -56,13 +60,18 @@ class ApplyPipeline {
   bool restoring() const { return restoring_ > 0; }
   // True while the apply thread has a membership change.
   bool changing() const { return last_change_ > loop_.driver.applied(); }
+  // No entry after this index that was handed out has changed the voters. The
+  // initial members count as no change. A member applies the entry at this
+  // index only after its commit is durable.
+  Index voters_changed_at() const { return voters_changed_at_; }
   const DigestHistory& digests() const { return signals_.digests; }
   ApplyQueue& queue() { return queue_; }
   // Only the apply thread uses it.
   Applier& applier() { return applier_; }
 
  private:
-  // A batch that begins with a refusal, until the refusal is durable.
+  // A batch that begins with a refused change or with a change of the voters,
+  // until the refusal or the commit index is durable.
   struct Held {
     Batch batch;
     size_t earlier_writes = 0;
@@ -70,7 +79,8 @@ class ApplyPipeline {
 
   bool NextIsChange() const;
   void Post(Batch batch);
-  Result<void> StoreRefusal(Index index);
+  bool ChangesVoters(const Entry& entry) const;
+  Result<void> StoreChange(Index index, bool is_refused);
   void Applied(const Batch& batch, size_t first,
                Result<std::vector<std::string>> answers);
 
@@ -78,6 +88,7 @@ class ApplyPipeline {
   StateMachine& machine_;
   IdentityKeeper& identity_;
   const std::function<void(const Batch&)> finish_;
+  const Index commit_at_start_;                               // It is durable.
   SnapshotStore* const store_ = loop_.log.StreamSnapshots();  // May be null.
   ApplySignals signals_;
   Applier applier_{machine_, loop_.durable.index.value_or(0), &signals_};
@@ -90,7 +101,9 @@ class ApplyPipeline {
   SnapshotFilePtr next_file_;
   std::optional<MembershipChange> change_;  // Of the batch that is handed out.
   Index last_change_ = 0;                   // That was handed out.
-  bool must_store_refusal_ = false;         // Of `change_`.
+  Index voters_changed_at_ = 0;
+  JointVoters voters_before_;        // Of `change_`.
+  bool must_store_refusal_ = false;  // Of `change_`.
   std::optional<Held> held_;
 };
 

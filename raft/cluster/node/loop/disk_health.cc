@@ -1,6 +1,7 @@
 #include "raft/cluster/node/loop/disk_health.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -68,42 +69,104 @@ DiskHealth::Condition DiskHealth::OwnCondition() const {
   return now_ < unfit_until_ ? Condition::kUnfit : Condition::kHealthy;
 }
 
+// A hung disk is not measured again after writes have used up its room.
+bool DiskHealth::IsLowOnSpace() const {
+  return log_.low_on_space() || log_.room().until_low == 0;
+}
+
+uint64_t DiskHealth::OwnReport() const {
+  const bool is_stalled = options_.yields_when_sick && IsApplyStalled();
+  return std::to_underlying(OwnCondition()) |
+         (IsLowOnSpace() ? MemberCondition::kLowOnSpace : 0) |
+         (is_stalled ? MemberCondition::kApplyStalled : 0);
+}
+
 // Beside members of etcd, messages stay exactly as theirs.
 void DiskHealth::ReportIn(Message& heartbeat_response) const {
   if (options_.old_changes) return;
   HeartbeatResponseFields fields = ResponseFieldsIn(heartbeat_response);
-  fields.condition = std::to_underlying(OwnCondition());
+  fields.condition = OwnReport();
   fields.applied = apply_.applied;
   SetFields(fields, heartbeat_response);
 }
 
-// A later version may have more conditions.
+void DiskHealth::ReportInVote(Message& vote) const {
+  if (!options_.old_changes) AddConditionToVote(OwnReport(), vote);
+}
+
+void DiskHealth::OnVote(const Message& vote) {
+  if (vote.term != core().term() ||
+      core().tracker().progress().Find(vote.from) == nullptr) {
+    return;
+  }
+  loop_state::PeerRecord& peer = peers()[vote.from];
+  peer.reported = {now_};
+  peer.condition = ConditionInVote(vote);
+}
+
 void DiskHealth::OnHeartbeatResponse(const Message& response) {
   if (core().role() != Role::kLeader || response.term != core().term() ||
       core().tracker().progress().Find(response.from) == nullptr) {
     return;
   }
   loop_state::PeerRecord& peer = peers()[response.from];
-  peer.responded = {now_};
+  peer.reported = {now_};
   const HeartbeatResponseFields fields = ResponseFieldsIn(response);
-  peer.condition = std::min<uint64_t>(fields.condition,
-                                      std::to_underlying(Condition::kSlow));
+  peer.condition = fields.condition;
   peer.applied = fields.applied;
 }
 
-std::optional<DiskHealth::Condition> DiskHealth::ConditionOf(NodeId id) const {
+std::optional<uint64_t> DiskHealth::ReportOf(NodeId id) const {
   const auto peer = peers().find(id);
   if (peer == peers().end() ||
-      !peer->second.responded.IsWithin(timeout() + 1, now_))
+      !peer->second.reported.IsWithin(timeout() + 1, now_))
     return std::nullopt;
-  return static_cast<Condition>(peer->second.condition);
+  return peer->second.condition;
+}
+
+// A later version may have more conditions.
+bool DiskHealth::IsSick(NodeId id) const {
+  const uint64_t report =
+      id == core().id() ? OwnReport() : ReportOf(id).value_or(0);
+  return report > MemberCondition::kUnfit;
+}
+
+IdList DiskHealth::VotersLowOnSpace() const {
+  IdList ids;
+  for (const auto& [id, peer] : peers()) {
+    if ((peer.condition & MemberCondition::kLowOnSpace) != 0 &&
+        core().tracker().voters().Contains(id)) {
+      ids.push_back(id);
+    }
+  }
+  return ids;
+}
+
+bool DiskHealth::QuorumLacksSpace() const {
+  if (core().role() != Role::kLeader || VotersLowOnSpace().empty())
+    return false;
+  // The space on a hung disk is of no use.
+  constexpr uint64_t kCannotStore =
+      MemberCondition::kLowOnSpace | MemberCondition::kSlow;
+  const auto has_space = [this](NodeId id) -> uint64_t {
+    const std::optional<uint64_t> report =
+        id == core().id() ? OwnReport() : ReportOf(id);
+    return report && (*report & kCannotStore) == 0;
+  };
+  return CommittedIndex(core().tracker().voters(), has_space) != 1;
+}
+
+std::string DiskHealth::SpaceProblem() const {
+  if (!QuorumLacksSpace()) return {};
+  return fmt::format(
+      "no quorum has free disk space; the voters that are low on it: {}",
+      fmt::join(VotersLowOnSpace(), ", "));
 }
 
 void DiskHealth::Tick() {
   ++now_;
-  // A hung disk is not measured again after writes have used up its room.
-  const bool is_low = log_.low_on_space() || log_.room().until_low == 0 ||
-                      now_ < no_room_until_ || CannotSnapshot();
+  const bool is_low =
+      IsLowOnSpace() || now_ < no_room_until_ || CannotSnapshot();
   if (core().role() != Role::kLeader) {
     if (CannotSnapshot()) ++snapshot_yields_;
     snapshot_failures_ = 0;
@@ -146,12 +209,12 @@ NodeId DiskHealth::Successor() const {
                      apply_ticks_ > kHungTimeouts * timeout();
   const auto can_vote = [&](NodeId id) -> uint64_t {
     if (id == core().id()) return hangs && OwnCondition() != Condition::kSlow;
-    const std::optional<Condition> condition = ConditionOf(id);
-    return condition ? *condition != Condition::kSlow : hangs;
+    const std::optional<uint64_t> report = ReportOf(id);
+    return report ? (*report & MemberCondition::kSlow) == 0 : hangs;
   };
   if (CommittedIndex(tracker.voters(), can_vote) != 1) return kNone;
-  // A peer of an older version reports nothing, but it has to show a faster
-  // disk as well, unless the stalled write has no entries.
+  // A member of etcd reports nothing, but it has to show a faster disk as well,
+  // unless the stalled write has no entries.
   const Progress* const own = tracker.progress().Find(core().id());
   const Index match_min =
       IsStalled() && own != nullptr
@@ -219,14 +282,12 @@ void DiskHealth::MarkUnfit() {
   unfit_until_ = now_ + (kUnfitTimeouts * timeout());
 }
 
-bool DiskHealth::IsHealthyPeer(NodeId id) const {
-  return ConditionOf(id) == Condition::kHealthy;
-}
+bool DiskHealth::IsHealthyPeer(NodeId id) const { return ReportOf(id) == 0U; }
 
 std::vector<NodeId> DiskHealth::SickPeers() const {
   std::vector<NodeId> ids;
   for (const auto& [id, peer] : peers()) {
-    if (ConditionOf(id) && !IsHealthyPeer(id)) ids.push_back(id);
+    if (ReportOf(id).value_or(0) != 0) ids.push_back(id);
   }
   return ids;
 }

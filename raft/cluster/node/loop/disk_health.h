@@ -2,8 +2,8 @@
 // state machine hangs, and keeps such a member from leading while another can
 // (docs/operations.md, "A sick member").
 //
-// Followers report their condition and their applied index in their
-// HeartbeatResponseFields.
+// Members report their MemberCondition in their votes, and with their applied
+// index in their HeartbeatResponseFields.
 #pragma once
 
 #include <cstddef>
@@ -54,6 +54,8 @@ class DiskHealth {
 
   void ReportIn(Message& heartbeat_response) const;
   void OnHeartbeatResponse(const Message& response);
+  void ReportInVote(Message& vote) const;
+  void OnVote(const Message& vote);
 
   // Both are called before each tick of the core.
   void OnApplyProgress(const ApplyProgress& progress);
@@ -69,11 +71,22 @@ class DiskHealth {
   std::vector<NodeId> SickPeers() const;
   // True if `id` has reported good health within the last election timeout.
   bool IsHealthyPeer(NodeId id) const;
+  // True if `id` has reported anything within that time.
+  bool HasResponded(NodeId id) const { return ReportOf(id).has_value(); }
+  // True if the member, which may be this one, is slow, low on space or stalled
+  // now. One that was so only lately is not.
+  bool IsSick(NodeId id) const;
+  // True on a leader if a voter has last reported low space, and the responding
+  // voters that are neither low nor slow are no quorum. Writes would then fill
+  // the disks of members that the cluster needs.
+  bool QuorumLacksSpace() const;
+  // Empty unless that is so.
+  std::string SpaceProblem() const;
   // For a while, this member reports that it should not lead.
   void MarkUnfit();
 
  private:
-  // The values are sent to peers.
+  // The values are those of MemberCondition.
   enum class Condition : uint8_t {
     kHealthy = 0,
     kUnfit =
@@ -88,8 +101,12 @@ class DiskHealth {
   bool IsFull() const { return full_ticks_ > timeout(); }
   bool CannotSnapshot() const;
   Condition OwnCondition() const;
-  // What `id` has reported within the last election timeout.
-  std::optional<Condition> ConditionOf(NodeId id) const;
+  bool IsLowOnSpace() const;
+  uint64_t OwnReport() const;
+  // The MemberCondition that `id` has reported within the last election
+  // timeout.
+  std::optional<uint64_t> ReportOf(NodeId id) const;
+  IdList VotersLowOnSpace() const;
   NodeId Successor() const;
   void TransferLeadership();
 

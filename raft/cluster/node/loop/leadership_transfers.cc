@@ -4,10 +4,11 @@
 
 namespace raft {
 
-bool LeadershipTransfers::Lags(NodeId peer) const {
+bool LeadershipTransfers::IsUnfit(NodeId peer) const {
   const auto record = loop_.peers->find(peer);
   if (loop_.core().role() != Role::kLeader || record == loop_.peers->end())
     return false;
+  if (health_.IsSick(peer)) return true;
   const loop_state::LastTime& kept_up = record->second.kept_up;
   return kept_up.tick &&
          !kept_up.IsWithin(loop_.options.config.election_tick + 1, loop_.now);
@@ -51,7 +52,7 @@ void LeadershipTransfers::Request(NodeId to, CallId call) {
                                            "another transfer was requested"));
     return true;
   });
-  if (!Lags(to)) return Begin(transfer);
+  if (!IsUnfit(to)) return Begin(transfer);
   waiting_.push_back(transfer);
 }
 
@@ -67,15 +68,17 @@ void LeadershipTransfers::BeginWaiting() {
     if (loop_.core().role() != Role::kLeader) {
       loop_.calls.Give(transfer.call,
                        Refused(Reason::kNoLeader, "the leader has changed"));
-    } else if (!Lags(transfer.to)) {
+    } else if (!IsUnfit(transfer.to)) {
       Begin(transfer);
     } else if (loop_.now - transfer.requested_tick >=
                loop_.options.config.election_tick) {
       loop_.calls.Give(
           transfer.call,
           Refused(Reason::kRejected,
-                  fmt::format("member {} does not respond, or lags too far",
-                              transfer.to)));
+                  fmt::format("member {} {}", transfer.to,
+                              health_.IsSick(transfer.to)
+                                  ? "has a slow or full disk, or is stalled"
+                                  : "does not respond, or lags too far")));
     } else {
       return transfer.call != 0 && !loop_.calls.Has(transfer.call);
     }

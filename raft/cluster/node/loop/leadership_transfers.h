@@ -1,12 +1,13 @@
 // LeadershipTransfers: the requests to make another member the leader.
 //
 // A leader accepts no proposals during a transfer. It therefore begins one only
-// to a member that responds and keeps up with the log.
+// to a member that responds, keeps up with the log, and is not sick.
 #pragma once
 
 #include <cstdint>
 #include <vector>
 
+#include "raft/cluster/node/loop/disk_health.h"
 #include "raft/cluster/node/loop/loop_context.h"
 #include "raft/types.h"
 
@@ -15,15 +16,17 @@ namespace raft {
 // Belongs to the node's loop.
 class LeadershipTransfers {
  public:
-  // `loop` outlives it.
-  explicit LeadershipTransfers(const LoopContext& loop) : loop_(loop) {}
+  // The references outlive it.
+  LeadershipTransfers(const LoopContext& loop, const DiskHealth& health)
+      : loop_(loop), health_(health) {}
 
-  // `call` ends when `to` leads. If `to` lags, it waits for an election
+  // `call` ends when `to` leads. If `to` is unfit, it waits for an election
   // timeout, and is then refused. A peer's request has the call 0. A later
   // request replaces a waiting one.
   void Request(NodeId to, CallId call);
-  // True on a leader if `peer` has not shown for a timeout that it keeps up.
-  bool Lags(NodeId peer) const;
+  // True on a leader if `peer` is sick, or has not shown for a timeout that it
+  // keeps up.
+  bool IsUnfit(NodeId peer) const;
   void OnResponse(NodeId peer);
   void Tick();
   // Called in each round: before the core's messages are sent, and after.
@@ -40,6 +43,7 @@ class LeadershipTransfers {
   void Begin(const Transfer& transfer);
 
   const LoopContext& loop_;
+  const DiskHealth& health_;
   std::vector<Transfer> waiting_;
   std::vector<Transfer> begun_;
 };

@@ -53,8 +53,7 @@ void Loop::SaveIdentity() {
   if (!stop_reason.empty()) Halt({ErrorCode::kBadState, stop_reason});
 }
 
-// A membership change that is not applied yet may add a member of an older
-// version.
+// A membership change that is not applied yet may give an id to another member.
 void Loop::PublishIds() {
   if (core().role() != Role::kLeader ||
       core().pending_conf_index() > driver_.applied() ||

@@ -12,8 +12,12 @@ CallId OpenCalls::Add(Reply reply, uint64_t deadline) {
 }
 
 void OpenCalls::Give(CallId call, Answer answer) {
-  auto node = calls_.extract(call);
-  if (!node.empty()) node.mapped().reply.Give(std::move(answer));
+  const auto found = calls_.find(call);
+  if (found == calls_.end()) return;
+  if (found->second.next != nullptr) {
+    return std::exchange(found->second.next, nullptr)(std::move(answer));
+  }
+  calls_.extract(found).mapped().reply.Give(std::move(answer));
 }
 
 void OpenCalls::Fail(CallId call, Reason reason, const std::string& detail) {

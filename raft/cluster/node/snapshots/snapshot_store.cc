@@ -61,14 +61,44 @@ Result<SnapshotFilePtr> SnapshotStore::OpenPath(const std::string& path) {
   return std::make_shared<SnapshotFile>(files_, *std::move(reader));
 }
 
+Error SnapshotStore::ExplainFailure(EntryId end, const Error& error) {
+  const std::string path =
+      durable::Join(directory_, durable::SnapshotFileName(end));
+  if (files_->files->Kind(path) != durable::PathKind::kNothing) return error;
+  return {ErrorCode::kBadBytes, path + " is missing"};
+}
+
 Result<SnapshotFilePtr> SnapshotStore::Open(EntryId end) {
   const std::lock_guard lock(files_->mutex);
-  return OpenPath(durable::Join(directory_, durable::SnapshotFileName(end)));
+  Result<SnapshotFilePtr> file =
+      OpenPath(durable::Join(directory_, durable::SnapshotFileName(end)));
+  if (!file) return std::unexpected(ExplainFailure(end, file.error()));
+  return file;
 }
 
 Result<SnapshotPtr> SnapshotStore::Load(EntryId end) {
   const std::lock_guard lock(files_->mutex);
-  return durable::LoadSnapshot(*files_->files, directory_, end);
+  Result<SnapshotPtr> snapshot =
+      durable::LoadSnapshot(*files_->files, directory_, end);
+  if (!snapshot) return std::unexpected(ExplainFailure(end, snapshot.error()));
+  return snapshot;
+}
+
+Result<SnapshotFilePtr> SnapshotStore::ReceiveWhole(const Snapshot& snapshot) {
+  const EntryId end = {.term = snapshot.term, .index = snapshot.index};
+  const std::string_view data = snapshot.data.view();
+  durable::DataSum sum;
+  sum.Add(data);
+  const durable::SnapshotFrame frame = durable::FrameOf(snapshot, sum);
+  const uint64_t bytes = frame.before.size() + sum.size + frame.behind.size();
+  uint64_t offset = 0;
+  for (const std::string_view part :
+       {std::string_view(frame.before), data, std::string_view(frame.behind)}) {
+    const Result<void> written = Receive(end, bytes, offset, part);
+    if (!written) return std::unexpected(written.error());
+    offset += part.size();
+  }
+  return Finish(end);
 }
 
 Result<void> SnapshotStore::Receive(EntryId end, uint64_t file_bytes,

@@ -114,6 +114,34 @@ TEST_P(ChangeAt, IsRefusedIfTheLeaderChangesWhileItWaits) {
   EXPECT_EQ(waiting.answer().reason, Reason::kNoLeader);
 }
 
+TEST_P(ChangeAt, GivesUpAHealthyVoterOnlyIfAHealthyQuorumRemains) {
+  cluster_.disk(3).SetFull(true);
+  cluster_.Tick(2);
+  EXPECT_TRUE(Do(kRemoveNode, 2).contains("give up the healthy voter 2"));
+  cluster_.disk(2).SetFull(true);
+  cluster_.Tick(2);
+  EXPECT_EQ(Do(kRemoveNode, 3), "applied");
+}
+
+TEST_P(ChangeAt, TransfersTheLeadershipBeforeTheLeaderIsRemoved) {
+  const Term term = cluster_.At(1).term;
+  const Ticket ticket = cluster_.Change(GetParam(), ChangeOf(kRemoveNode, 1));
+  ASSERT_EQ(ticket.times(), 1U) << "it needs no election timeout";
+  EXPECT_EQ(ticket.answer().outcome, Outcome::kApplied);
+  EXPECT_TRUE(cluster_.Leads(2) || cluster_.Leads(3));
+  EXPECT_EQ(cluster_.At(2).term, term + 1);
+}
+
+TEST_P(ChangeAt, RemovesTheLeaderAlsoIfTheTransferFails) {
+  cluster_.passes = [](Message& one) {
+    return one.type != MessageType::kTimeoutNow;
+  };
+  const Ticket ticket = cluster_.Change(GetParam(), ChangeOf(kRemoveNode, 1));
+  cluster_.Tick(6 * kElection);
+  ASSERT_EQ(ticket.times(), 1U);
+  EXPECT_EQ(ticket.answer().outcome, Outcome::kApplied);
+}
+
 TEST(ChangeGate, AChangeThatHasTimedOutIsNeverMade) {
   SteppedCluster cluster;
   cluster.Isolate(3);
@@ -126,14 +154,16 @@ TEST(ChangeGate, AChangeThatHasTimedOutIsNeverMade) {
   EXPECT_EQ(Try(cluster, 2, ChangeOf(kRemoveNode, 3)), "applied");
 }
 
-TEST(ChangeGate, ASingleVoterMayAddASecondButNotPromoteADeadLearner) {
+TEST(ChangeGate, ASingleVoterNeedsAWaiverForASecondThatIsNotReady) {
   SteppedCluster cluster;
   ASSERT_EQ(Try(cluster, 1, ChangeOf(kRemoveNode, 2)), "applied");
   ASSERT_EQ(Try(cluster, 1, ChangeOf(kAddLearnerNode, 3)), "applied");
   cluster.Isolate(3);
   EXPECT_TRUE(Try(cluster, 1, ChangeOf(kAddNode, 3), kAnyLearner)
                   .contains("lose the quorum"));
-  EXPECT_EQ(Try(cluster, 1, ChangeOf(kAddNode, 4)), "applied");
+  EXPECT_TRUE(
+      Try(cluster, 1, ChangeOf(kAddNode, 4)).contains("lose the quorum"));
+  EXPECT_EQ(Try(cluster, 1, ChangeOf(kAddNode, 4), kAnyQuorum), "applied");
 }
 
 TEST(ChangeGate, BesideEtcdAFollowerJudgesByItsOwnConnections) {

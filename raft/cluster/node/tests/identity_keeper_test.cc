@@ -43,6 +43,25 @@ TEST(IdentityKeeper, AMembershipEndsAJoinOnlyForAVoter) {
   EXPECT_FALSE(keeper.IdentityFor(1).joining);
 }
 
+// The leader may remember the member's progress from another directory.
+TEST(IdentityKeeper, PublishesOnlyADirectoryThatHasStoredAnEntry) {
+  IdentityKeeper keeper(2, {.cluster = kPeer.cluster, .directory = 5}, 1);
+  ASSERT_TRUE(keeper.Enable(kPeer.cluster, /*is_explicit=*/false));
+  keeper.SetMembers({.voters = {1, 3}}, 1);
+  const auto publishes = [&](uint64_t directory, bool rejects) {
+    PeerIdentity peer = kPeer;
+    peer.directory = directory;
+    Message response = {.type = MessageType::kAppResp, .to = 2, .from = 1};
+    response.index = 4;
+    response.reject = rejects;
+    EXPECT_TRUE(keeper.Check(peer) && keeper.Admit(peer, response));
+    return keeper.Proposal(9).has_value();
+  };
+  EXPECT_FALSE(publishes(11, /*rejects=*/true));
+  EXPECT_TRUE(publishes(11, /*rejects=*/false));
+  EXPECT_FALSE(publishes(13, /*rejects=*/true));
+}
+
 TEST(IdentityKeeper, ReportsAtMostEightRefusals) {
   IdentityKeeper keeper(2, {.cluster = kPeer.cluster + 1}, 1);
   PeerIdentity peer = kPeer;

@@ -43,8 +43,7 @@ class ClusterIdentity : public testing::Test {
   }
 
   static void Joins(NodeOptions& options) { options.founders.clear(); }
-  // As release 0.3.0 does, the member sends no ids.
-  static void IsOld(NodeOptions& options) {
+  static void HasNoIds(NodeOptions& options) {
     options.identity = IdentityMode::kOff;
   }
 
@@ -239,18 +238,18 @@ TEST_F(ClusterIdentity, ANewMemberThatFoundsItsOwnClusterIsRefused) {
 }
 
 TEST_F(ClusterIdentity, AForeignLogIsNoticedWithoutIds) {
-  for (NodeId id = 1; id <= 3; ++id) ASSERT_EQ(Start(id, IsOld), "");
+  for (NodeId id = 1; id <= 3; ++id) ASSERT_EQ(Start(id, HasNoIds), "");
   Change(ConfChangeType::kAddNode, 4);
   ASSERT_EQ(Start(4,
                   [](NodeOptions& options) {
-                    IsOld(options);
+                    HasNoIds(options);
                     options.founders.push_back({4, {}});
                   }),
             "");
   ASSERT_TRUE(Stops(4));
   EXPECT_TRUE(Complaint(4).contains("committed entry 4 differs"));
   Stop(4);
-  EXPECT_EQ(Start(4, IsOld), "") << "the leader may be the foreign one";
+  EXPECT_EQ(Start(4, HasNoIds), "") << "the leader may be the foreign one";
 }
 
 TEST_F(ClusterIdentity, AClusterThatIsFoundedAgainRefusesAnOldMember) {
@@ -267,64 +266,23 @@ TEST_F(ClusterIdentity, AClusterThatIsFoundedAgainRefusesAnOldMember) {
   EXPECT_EQ(At(3).GetGlance().soft_state.lead, kNone);
 }
 
-TEST_F(ClusterIdentity, NothingIsPublishedWhileALearnerIsOld) {
-  for (NodeId id = 1; id <= 3; ++id) ASSERT_EQ(Start(id, IsOld), "");
-  Change(ConfChangeType::kAddLearnerNode, 4);
-  ASSERT_EQ(Start(4,
-                  [](NodeOptions& options) {
-                    IsOld(options);
-                    Joins(options);
-                  }),
-            "");
-  for (NodeId id = 1; id <= 3; ++id) {
-    Stop(id);
-    ASSERT_EQ(Start(id), "");
-  }
-  Write();
-  Tick(5 * kElection);
-  const IdentityStatus mixed = At(Write("mixed")).GetIdentity();
-  ASSERT_EQ(mixed.registry, IdRegistry());
-  EXPECT_EQ(mixed.unannounced, std::vector<NodeId>{4});
-  EXPECT_TRUE(Applies(4, "mixed"));
-  Stop(4);
-  ASSERT_EQ(Start(4, Joins), "");
-  for (NodeId id = 1; id <= 4; ++id) EXPECT_TRUE(Knows(id, 4));
-
-  Stop(4);
-  ASSERT_EQ(Start(4, IsOld), "");
-  EXPECT_TRUE(Reports(Write(), "peer 4 is refused: it sends no ids"));
+TEST_F(ClusterIdentity, AMemberWithoutIdsIsRefusedUntilItSendsThem) {
+  Found();
+  Stop(3);
+  ASSERT_EQ(Start(3, HasNoIds), "");
+  EXPECT_TRUE(Reports(Write("refused"), "peer 3 is refused: it sends no ids"));
+  Stop(3);
+  ASSERT_EQ(Start(3), "");
+  EXPECT_TRUE(Applies(3, "refused"));
 }
 
-// The leader remembers the member's progress from its real directory.
-TEST_F(ClusterIdentity, ADirectoryThatHasStoredNothingIsNotPublished) {
-  const Adapt patient = [](NodeOptions& options) {
-    options.config.election_tick = options.config.id == 1 ? 200 : 1'000'000;
-    options.config.check_quorum = false;
-  };
-  for (NodeId id = 1; id <= 2; ++id) ASSERT_EQ(Start(id, patient), "");
-  ASSERT_EQ(Start(3,
-                  [&](NodeOptions& options) {
-                    patient(options);
-                    IsOld(options);
-                  }),
-            "");
-  Write("before");
-  ASSERT_TRUE(Applies(3, "before"));
-  Stop(3);
-  fs::rename(Directory(3), root_ / "real");
-  ASSERT_EQ(Start(3, patient), "");
-  // A rejected append shows the leader the new directory before any heartbeat.
-  At(1).Propose(Payload("x"), kElection, [](Answer&&) {});
-  ASSERT_TRUE(Until([&] {
-    return !At(1).GetIdentity().registry.directories.empty() ||
-           At(3).GetGlance().stopped;
-  }));
-  Wipe(3);
-  fs::rename(root_ / "real", Directory(3));
-  ASSERT_EQ(Start(3, patient), "");
-  ASSERT_TRUE(Knows(1, 3));
-  EXPECT_EQ(At(1).GetIdentity().registry.directories.at(3).id,
-            At(3).GetIdentity().directory);
+TEST_F(ClusterIdentity, AWipeIsNoticedAlthoughAnInitialMemberHasNeverStarted) {
+  for (NodeId id = 1; id <= 2; ++id) ASSERT_EQ(Start(id), "");
+  for (NodeId id = 1; id <= 2; ++id) ASSERT_TRUE(Knows(id, 2));
+  Wipe(2);
+  ASSERT_EQ(Start(2), "");
+  ASSERT_TRUE(Stops(2));
+  EXPECT_TRUE(Complaint(2).contains("knows it by another data directory"));
 }
 
 TEST_F(ClusterIdentity, IdsSurviveCompactionAndTravelWithASnapshot) {
@@ -357,13 +315,18 @@ TEST_F(ClusterIdentity, ARemovedIdMayComeBackOnANewDirectory) {
   EXPECT_TRUE(Knows(1, 3));
 }
 
-TEST_F(ClusterIdentity, AMemberWhoseStoreKeepsNoIdsTakesPart) {
+TEST_F(ClusterIdentity, AMemberInMemoryTakesPartUntilItRestarts) {
   Found();
   in_memory_ = 4;
   Change(ConfChangeType::kAddLearnerNode, 4);
   ASSERT_EQ(Start(4, Joins), "");
   Write("in memory");
   EXPECT_TRUE(Applies(4, "in memory"));
+  ASSERT_TRUE(Knows(Write(), 4));
+  Stop(4);
+  ASSERT_EQ(Start(4, Joins), "");
+  ASSERT_TRUE(Stops(4));
+  EXPECT_TRUE(Complaint(4).contains("knows it by another data directory"));
 }
 
 }  // namespace

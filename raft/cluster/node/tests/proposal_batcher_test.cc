@@ -229,7 +229,8 @@ TEST_F(StalledLeader, TheCommitOfTheLeadersRemovalDoesNotWait) {
   Stall(kNever);
   CommitFullBatch();
   const Answer removed =
-      node().Change(ChangeOf(ConfChangeType::kRemoveNode, leader), kElection);
+      node().Change(ChangeOf(ConfChangeType::kRemoveNode, leader), kElection,
+                    {.may_lose_quorum = true});
   ASSERT_EQ(removed.outcome, Outcome::kApplied);
   EXPECT_EQ(FollowersCommit(), removed.place.index);
 }

@@ -107,7 +107,7 @@ TEST(Receipts, NeitherAnEntryNorAReceiptOfAnEarlierRunAnswersACall) {
   }
 }
 
-TEST(Receipts, WithoutThemACallIsUnknownAndTheComplaintNamesTheUpgrade) {
+TEST(Receipts, WithoutThemACallIsUnknownAndTheComplaintSaysWhy) {
   SteppedCluster cluster;
   cluster.passes = AsWithoutReceipts;
   Ticket idempotent;
@@ -118,7 +118,7 @@ TEST(Receipts, WithoutThemACallIsUnknownAndTheComplaintNamesTheUpgrade) {
     ASSERT_EQ(one.times(), 1U);
     EXPECT_EQ(one.answer().outcome, Outcome::kUnknown);
   }
-  EXPECT_TRUE(cluster.At(2).complaint.contains("upgrade it to 0.6.0"));
+  EXPECT_TRUE(cluster.At(2).complaint.contains("the leader sends no receipts"));
 
   cluster.Isolate(kNone);
   cluster.Transfer(1, 3);
@@ -141,7 +141,9 @@ TEST(Receipts, AChangeThatBecameAnEmptyEntryIsRefused) {
   const ConfChangeV2 add = ChangeOf(ConfChangeType::kAddLearnerNode, 4);
   cluster.StallApply(1);
   EXPECT_EQ(cluster.Change(2, add).answer().outcome, Outcome::kApplied);
-  const Answer second = cluster.Change(2, add).answer();
+  const Ticket ticket = cluster.Change(2, add);
+  cluster.Tick(kElection + 1);
+  const Answer second = ticket.answer();
   EXPECT_EQ(second.outcome, Outcome::kRefused);
   EXPECT_EQ(second.reason, Reason::kBusy);
 }

@@ -73,9 +73,9 @@ class SnapshotSenderTest : public testing::Test, public Transport {
   SnapshotStore store_{std::make_unique<durable::PosixFileSystem>(),
                        testing::TempDir(), 100, worker_, nullptr};
   const bool stopped_ = false;
-  SnapshotSender sender_{
-      {driver_, *this, worker_, &store_, stopped_, kNewest, nullptr, nullptr},
-      100};
+  SnapshotSender sender_{{driver_, *this, worker_, &store_, nullptr, stopped_,
+                          kNewest, nullptr, nullptr},
+                         100};
 };
 
 TEST_F(SnapshotSenderTest, DropsATransferThatTheCoreDoesNotAwait) {

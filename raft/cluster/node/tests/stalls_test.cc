@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "raft/cluster/node/testing/stepped_cluster.h"
+#include "raft/transport/node_messages.h"
 
 namespace raft {
 namespace {
@@ -82,7 +83,16 @@ TEST_P(HungLeader, YieldsToTheOnlyFollowerThatItHears) {
 TEST_P(HungLeader, YieldsAlthoughItHasNotAppliedItsRemoval) {
   ConfChangeV2 change = ChangeOf(ConfChangeType::kRemoveNode, 1);
   change.transition = ConfChangeTransition::kJointExplicit;
-  cluster_.Change(1, change);
+  // While the others report slow disks, no transfer precedes the removal.
+  cluster_.passes = [](Message& message) {
+    if (message.type != MessageType::kHeartbeatResp) return true;
+    HeartbeatResponseFields fields = ResponseFieldsIn(message);
+    fields.condition = MemberCondition::kSlow;
+    SetFields(fields, message);
+    return true;
+  };
+  cluster_.Tick(2);
+  cluster_.Change(1, change, {.may_lose_quorum = true});
   cluster_.Tick(2);
   ASSERT_EQ(cluster_.At(2).applied, cluster_.At(1).last);
   ASSERT_LT(cluster_.At(1).applied, cluster_.At(1).last);

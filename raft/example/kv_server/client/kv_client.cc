@@ -138,11 +138,13 @@ raft::Result<Response> KvClient::CallUntil(const Request& request, Retry retry,
       if (failure != raft::ErrorCode::kIo) heard = answer->body;
       continue;
     } else if (answer && !IsOpen(answer->status)) {
-      // As above, unless no attempt can have had a session.
-      if (retry == Retry::kInSession && failure == raft::ErrorCode::kIo &&
-          !IsOfSession(*answer) && answer->status != kNoSessions) {
+      // As above, unless the response holds for every attempt.
+      const bool is_final =
+          retry == Retry::kInSession
+              ? IsOfSession(*answer) || answer->status == kNoSessions
+              : answer->status < 300;
+      if (failure == raft::ErrorCode::kIo && !is_final)
         return raft::Fail(failure, heard);
-      }
       return answer;
     }
     const bool unknown =

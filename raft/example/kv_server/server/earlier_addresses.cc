@@ -103,6 +103,7 @@ std::string FindDirectory(uint64_t directory, std::span<const std::string> urls,
     if (!address) return finish();
     raft::http::Request request;
     request.target = fmt::format("{}message/0", raft::http::kStreamPath);
+    request.headers.Add(raft::http::kPeerHeader, "1");
     clients.push_back(std::make_unique<Client>(
         loop, *address, raft::http::ClientOptions{.tls = tls}));
     clients.back()->Call(

@@ -1,7 +1,6 @@
 #include "raft/example/kv_server/server/flags.h"
 
 #include <fmt/format.h>
-#include <sys/utsname.h>
 
 #include <CLI/CLI.hpp>
 #include <filesystem>
@@ -185,11 +184,6 @@ std::string HelpOf(CLI::App& app, bool all) {
   return app.help();
 }
 
-std::string MachineName() {
-  utsname system{};
-  return uname(&system) == 0 ? system.nodename : "";
-}
-
 }  // namespace
 
 std::string LogDirectory(const Flags& flags, bool compatible) {
@@ -317,7 +311,6 @@ raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
   if (app.count("--quota-bytes") == 0) {
     flags.quota = QuotaForMemory(ProcessMemoryLimit(), !compat.empty());
   }
-  flags.machine_name = MachineName();
   return Checked(std::move(flags), cluster, listen_peers, compat);
 }
 

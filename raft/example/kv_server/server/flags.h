@@ -53,7 +53,6 @@ struct Flags {
   std::vector<std::string> admin_names;
   std::vector<raft::http::Address> allowed_origins;
   std::vector<std::string> allowed_hosts;
-  std::string machine_name;
 
   bool secure() const { return !tls.certificate.empty(); }
 };

@@ -21,7 +21,6 @@ namespace {
 using raft::LogLevel;
 using raft::http::Tls;
 
-constexpr std::chrono::seconds kAnnounceEvery{1};
 // The longest value, with room for its key, condition and session.
 constexpr size_t kCommandBytesMax = (8 << 20) + (16 << 10);
 
@@ -30,20 +29,12 @@ constexpr size_t kCommandBytesMax = (8 << 20) + (16 << 10);
 raft::NodeOptions NodeOptionsOf(const Flags& flags, raft::Logger& logger) {
   raft::NodeOptions options;
   raft::Config& config = options.config;
-  config.id = flags.id;
+  config = raft::Config::Recommended(flags.id);
   config.election_tick = flags.election_ticks;
-  config.heartbeat_tick = 1;
-  config.max_size_per_message = 1 << 20;
-  config.max_inflight_messages = 256;
   // These two bound the memory of a leader and of a follower with a slow disk.
   config.max_uncommitted_entries_size = 56 << 20;
   config.max_inflight_bytes = 16 << 20;
-  config.check_quorum = true;
-  config.pre_vote = true;
-  config.batch_appends = true;
   config.merge_acknowledgements = true;
-  config.step_down_on_removal = true;
-  config.empty_repeated_probes = true;
   config.logger = &logger;
   if (flags.lease_reads) {
     config.read_only_option = raft::ReadOnlyOption::kLeaseBased;
@@ -128,10 +119,12 @@ raft::Result<void> Instance::Start(const Flags& flags, InstanceOptions options,
       [this](raft::IdentityGate& node) -> raft::IdentityGate& {
         return gate_.emplace(node, machine_->summary());
       });
-  machine_ = std::make_unique<Machine>(options.machine, *peers_);
-  options.node.admit = [this](std::string_view command,
-                              const raft::LogLoad& load) {
-    return AdmitCommand(command, load, machine_->pair_bytes(), compatible_);
+  machine_ =
+      std::make_unique<Machine>(options.machine, options.wrap_roster(*peers_));
+  options.node.admit = [this, quota = options.service.quota](
+                           std::string_view command,
+                           const raft::LogLoad& load) {
+    return machine_->Admit(command, load, id_, quota);
   };
   auto node =
       raft::Node::Start(options.node, std::move(log), *peers_, *machine_);
@@ -140,7 +133,6 @@ raft::Result<void> Instance::Start(const Flags& flags, InstanceOptions options,
   AwaitWhatWasShown(last, *options.node.executor);
   if (!flags.join) WarnOfOtherMembers(flags);
 
-  options.service.pair_bytes = [this] { return machine_->pair_bytes(); };
   options.service.summary = &machine_->summary();
   service_ = std::make_unique<Service>(std::move(options.service), *node_,
                                        *transport_, counters_, client_loop_);
@@ -249,12 +241,8 @@ std::optional<std::string> Instance::Look(bool& removed) {
       Log(&logger_, LogLevel::kError, "{}", complaint_);
     }
   }
-  service_->ProposeUpgrade();
-  if (now >= announced_ + kAnnounceEvery) {
-    announced_ = now;
-    service_->Announce(advertised_);
-  }
-  removed = peers_->EndFarewells(id_, now);
+  if (report && !compatible_) service_->upkeep().Look(*report, advertised_);
+  removed = glance.membership_complete && peers_->EndFarewells(id_, now);
   // Where ids come back, a peer that lags may take this member for its
   // predecessor.
   if (!compatible_) removed |= glance.removed;

@@ -33,6 +33,8 @@ struct InstanceOptions {
   // Returns the transport that the node uses, which outlives the instance.
   std::function<raft::PeerTransport&(raft::http::HttpTransport&)>
       wrap_transport = std::identity();
+  // The same for the roster of the state machine.
+  std::function<Roster&(Roster&)> wrap_roster = std::identity();
 };
 
 // Returns the options of kv_server. The certificates may be null.
@@ -81,7 +83,6 @@ class Instance {
   std::string advertised_;             // Empty: other machines cannot connect.
   raft::NodeId leader_ = raft::kNone;  // The last that was seen.
   std::string complaint_;
-  std::chrono::steady_clock::time_point announced_;
 
   // Each of these outlives the later ones.
   std::optional<VersionGate> gate_;

@@ -47,9 +47,7 @@ raft::http::OriginPolicy HostPolicy(const Flags& flags) {
                                   .hosts_setting = "--allow-host"};
   std::vector<std::string>& hosts = policy.allowed_hosts;
   if (flags.secure() && hosts.empty()) return policy;
-  const std::string& machine = flags.machine_name;
-  hosts.insert(hosts.end(), {flags.host, flags.own.host, machine,
-                             machine.substr(0, machine.find('.'))});
+  hosts.insert(hosts.end(), {flags.host, flags.own.host});
   for (const auto& [id, url] : flags.cluster) {
     hosts.push_back(raft::http::ParseAddress(url).value().host);
   }
@@ -107,7 +105,6 @@ raft::http::ServerOptions ClientListener(const Flags& flags,
       std::min(options.limits.connections_max,
                std::max(files / 4, files - std::min(files, kReservedFiles)));
   raft::http::OriginPolicy& policy = options.origin_policy;
-  policy.check_origin = true;
   policy.own_hosts = {flags.host};
   policy.origins = flags.allowed_origins;
   // Monitors use any name, and these responses hold no data.

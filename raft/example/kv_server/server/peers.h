@@ -21,8 +21,8 @@ namespace kv {
 
 // Passes all on to another transport, which outlives it, and takes care of two
 // moments: the state machine may speak of members before the transport has
-// started; and who was removed is still sent messages for a while, so that it
-// hears of that itself. All calls from any thread.
+// started; and a removed member is still sent messages for a while, so that it
+// can vote until the change is complete. All calls from any thread.
 class Peers : public raft::PeerTransport, public Roster {
  public:
   using Clock = std::chrono::steady_clock;
@@ -64,6 +64,7 @@ class Peers : public raft::PeerTransport, public Roster {
   void Left(raft::NodeId id) override;
 
   // Ends the farewells that are over. True if one of them was that of `self`.
+  // REQUIRES: Glance::membership_complete.
   bool EndFarewells(raft::NodeId self, Clock::time_point now);
 
   // AddressFallback::Poll, with the addresses of --cluster.

@@ -4,6 +4,7 @@
 #include <malloc.h>
 
 #include <exception>
+#include <functional>
 #include <utility>
 
 #include "raft/cluster/http/net/address.h"
@@ -110,6 +111,12 @@ raft::Result<void> Server::Begin(const Flags& flags) {
   if (auto only = addresses.CheckNoOriginalRuns(peer_loop_, settings.peers.tls);
       !only) {
     return only;
+  }
+  if (flags.compatible) {
+    StoredAddresses& stored = stored_addresses_.emplace(flags, logger_);
+    if (auto loaded = stored.Load(settings.machine.addresses); !loaded)
+      return loaded;
+    settings.wrap_roster = std::bind_front(&StoredAddresses::Wrap, &stored);
   }
   ReturnFreeMemory();
   // Only now: a new log founds the cluster as these flags have it, for good.

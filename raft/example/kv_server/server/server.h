@@ -15,6 +15,7 @@
 #include "raft/example/kv_server/server/flags.h"
 #include "raft/example/kv_server/server/instance.h"
 #include "raft/example/kv_server/server/log_lines.h"
+#include "raft/example/kv_server/server/stored_addresses.h"
 #include "raft/example/kv_server/service/report.h"
 
 namespace kv {
@@ -53,6 +54,7 @@ class Server {
   raft::http::Loop peer_loop_;
   raft::http::Loop client_loop_;
   std::unique_ptr<raft::Recorder> recorder_;
+  std::optional<StoredAddresses> stored_addresses_;
   Instance instance_;
 };
 

@@ -1,12 +1,12 @@
 #include "raft/example/kv_server/server/version_gate.h"
 
-#include "raft/example/kv_server/store/session_horizon.h"
+#include "raft/example/kv_server/store/notices.h"
 
 namespace kv {
 
 // A removed member gets no entries, and must still learn of its removal.
 bool VersionGate::IsTooOld(const raft::PeerIdentity& peer) const {
-  return peer.version < kSessionChecksVersion && summary_.checks_sessions() &&
+  return peer.version < summary_.format_version() &&
          !summary_.members().removed.contains(peer.from);
 }
 

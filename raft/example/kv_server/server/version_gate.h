@@ -1,5 +1,6 @@
-// VersionGate: refuses peers of an older release once the log has entries that
-// they cannot apply. Such a peer waits for its upgrade instead of stopping.
+// VersionGate: refuses peers of an older release once the cluster has begun a
+// format that they cannot read. Such a peer waits for its upgrade instead of
+// stopping.
 #pragma once
 
 #include "raft/base/error.h"

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <initializer_list>
+#include <locale>
 #include <map>
 #include <optional>
 #include <utility>
@@ -34,9 +35,23 @@ std::unexpected<Response> WrongMethod(std::string_view allowed) {
   return std::unexpected(std::move(refusal));
 }
 
-// The parameters behind the question mark, as they came; a repeated one counts
-// as it was last.
-using Query = std::map<std::string_view, std::string_view>;
+// The parameters behind the question mark; a repeated one counts as it was last.
+using Query = std::map<std::string, std::string, std::less<>>;
+
+// Letters and digits mean the same when they are percent-encoded (RFC 3986
+// §2.3). Other escapes stay, for QueryDecode.
+std::string WithPlainLetters(std::string_view text) {
+  std::string plain;
+  while (!text.empty()) {
+    const std::string_view unit = text.substr(0, text.starts_with('%') ? 3 : 1);
+    const std::optional<std::string> byte = PercentDecode(unit);
+    const bool decodes =
+        byte && std::isalnum(byte->front(), std::locale::classic());
+    plain += decodes ? std::string_view(*byte) : unit;
+    text.remove_prefix(unit.size());
+  }
+  return plain;
+}
 
 Query QueryOf(const Request& request) {
   Query query;
@@ -46,8 +61,8 @@ Query QueryOf(const Request& request) {
     const std::string_view pair = rest.substr(0, rest.find('&'));
     rest.remove_prefix(std::min(rest.size(), pair.size() + 1));
     const size_t equals = std::min(pair.find('='), pair.size());
-    query[pair.substr(0, equals)] =
-        pair.substr(std::min(pair.size(), equals + 1));
+    query[WithPlainLetters(pair.substr(0, equals))] =
+        WithPlainLetters(pair.substr(std::min(pair.size(), equals + 1)));
   }
   return query;
 }
@@ -97,7 +112,7 @@ std::optional<Response> AddConditions(const Request& request, Call& call) {
   return std::nullopt;
 }
 
-// Members of every version can apply the two conditions that a Command has.
+// The two conditions that a Command has need no KeyWrite.
 void MoveConditionsToCommand(Call& call) {
   const auto& [match, none] = call.conditions;
   Command& command = call.command;
@@ -126,9 +141,11 @@ std::optional<Response> AddSession(const Request& request, Command& command) {
                    "Client-Id and Client-Sequence must be sent together, as "
                    "numbers; sequences start at 1");
   }
-  command.since = since ? NumberFrom(*since) : kNoPosition;
-  if (!command.since || (since && command.since == kNoPosition)) {
-    return Refusal(400, "Client-Since must be the Raft-Index of a response");
+  command.since = NumberFrom(since.value_or(""));
+  if (!command.since || command.since == kNoPosition) {
+    return Refusal(400,
+                   "Client-Id needs Client-Since: the Raft-Index of a recent "
+                   "response, such as that of GET /-/members");
   }
   command.client = *id;
   command.sequence = *number;

@@ -61,10 +61,12 @@ std::string QuorumAdvice(const Report& report) {
 std::string DialAdvice(const Report& report) {
   std::vector<std::string> lines;
   for (const raft::http::PeerStatus& peer : report.peers) {
-    if (!peer.hears_us || peer.heard ||
-        !report.members.there.contains(peer.id)) {
-      continue;
+    if (peer.heard || !report.members.there.contains(peer.id)) continue;
+    if (!peer.rejection.empty()) {
+      lines.push_back(fmt::format("{} answers, but the connection fails: {}",
+                                  MemberAt(report, peer.id), peer.rejection));
     }
+    if (!peer.hears_us) continue;
     lines.push_back(fmt::format(
         "{} connects to this member, but cannot be reached at that address, so "
         "it cannot receive snapshots: check the address, and correct it with "

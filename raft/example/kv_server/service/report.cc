@@ -68,7 +68,8 @@ std::string StatusJson(const Report& report) {
                      {"bytes", report.pair_bytes},
                      {"refilling", report.node.problems.refilling},
                      {"differs_from", report.node.divergence.peers},
-                     {"checks_sessions", report.checks_sessions}};
+                     {"format", std::max<uint64_t>(report.format_version, 1)},
+                     {"checks_sessions", report.format_version != 0}};
   // The complaint may quote a path that is not UTF-8.
   return json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
 }

@@ -38,7 +38,7 @@ struct Report {
   std::vector<raft::http::PeerStatus> peers;
   uint64_t memory_bytes = 0;  // Of this process.
   raft::Glance node = {};
-  bool checks_sessions = false;  // StateSummary::checks_sessions.
+  uint64_t format_version = 0;  // StateSummary::format_version.
   uint64_t keys = 0;
   uint64_t pair_bytes = 0;
   uint64_t quota_bytes = 0;  // 0: none.

@@ -24,6 +24,7 @@
 #include "raft/example/kv_server/service/loop_watch.h"
 #include "raft/example/kv_server/service/quorum_watch.h"
 #include "raft/example/kv_server/service/report.h"
+#include "raft/example/kv_server/service/upkeep.h"
 #include "raft/example/kv_server/store/exchange.h"
 #include "raft/example/kv_server/store/quota.h"
 #include "raft/example/kv_server/store/state_summary.h"
@@ -38,8 +39,6 @@ struct ServiceOptions {
   uint64_t value_bytes_max = 8 << 20;
   std::shared_ptr<raft::http::Tls> tls = nullptr;  // Null: no https.
   Quota quota = {};
-  // Returns Machine::pair_bytes.
-  std::function<uint64_t()> pair_bytes = [] { return uint64_t{0}; };
   std::vector<std::string> admin_names = {};  // See access.h.
   // Returns text to append to the metrics. Called from any thread.
   std::function<std::string()> more_metrics = [] { return std::string(); };
@@ -68,15 +67,10 @@ class Service : public raft::http::Handler {
   void Handle(raft::http::Request&& request,
               raft::http::Answer answer) override;
 
-  // Tells the cluster where clients reach this service, unless it knows. To be
-  // called now and then, from any thread.
-  void Announce(const std::string& address);
-  // On a leader, turns the session checks on once every member has announced
-  // kSessionChecksVersion. To be called as Announce is.
-  void ProposeUpgrade();
   // It never waits for the state machine. From any thread but the node's own.
   raft::Result<Report> GetReport() const;
   QuorumWatch& quorum() { return quorum_; }
+  Upkeep& upkeep() { return upkeep_; }
   // To be called when the node has stopped: answers who was put off.
   void Stop();
 
@@ -105,16 +99,10 @@ class Service : public raft::http::Handler {
   raft::http::Response MemberList(const Call& call,
                                   const raft::Answer& came) const;
   void AddStorageTo(Report& report) const;
-  // service_sessions.cc
-  void CheckSessionThenWrite(Call call, AnswerPtr answer);
-  std::string VersionAdvice() const;
   // service_writes.cc
-  uint64_t QuotaInForce(const raft::LogLoad& load) const;
-  bool FitsQuota(const Command& command, uint64_t replaced_bytes) const;
   void Write(Call call, AnswerPtr answer);
   void WriteBesideRaftexample(Call call, AnswerPtr answer);
-  void WriteWithinQuota(Call call, AnswerPtr answer);
-  void ProposeUnlessGrowing(Call call, AnswerPtr answer);
+  void BeginSessionChecks(Call call, AnswerPtr answer);
   void Propose(Call call, AnswerPtr answer);
 
   // service_forward.cc
@@ -126,6 +114,7 @@ class Service : public raft::http::Handler {
   void Weigh(Wish wish);
   void Decide(Wish wish, Members members);
   void ProposeChange(const Wish& wish, const Report& report);
+  void AddSecondVoter(const Wish& wish);
   void WeighAgain();
   void Show(Call::Kind kind, AnswerPtr answer);
   void Health(Call::Kind kind, AnswerPtr answer);
@@ -138,8 +127,8 @@ class Service : public raft::http::Handler {
   Counters& counters_;
   raft::http::Loop& loop_;
   std::atomic<uint64_t> number_;  // Makes commands unique: the next one.
-  std::atomic<uint64_t> writing_bytes_ = 0;  // Of the puts in progress.
-  std::atomic<bool> upgrading_ = false;      // That entry is in progress.
+  Upkeep upkeep_{options_.id, options_.quota, options_.patience_ticks, node_,
+                 *options_.summary};
   std::vector<Wish> postponed_;
   std::optional<raft::http::Timer> pause_;  // Until they are weighed again.
   LongReads long_reads_{loop_, 32 << 20};

@@ -131,14 +131,15 @@ Response Service::MemberList(const Call& call, const raft::Answer& came) const {
 
 void Service::AddStorageTo(Report& report) const {
   const PairTotals totals = options_.summary->Newest();
-  const uint64_t quota = QuotaInForce(report.node.load);
+  const uint64_t quota = options_.summary->QuotaInForce(
+      options_.id, options_.quota, report.node.load);
   report.members = options_.summary->members();
   report.keys = totals.keys;
   report.pair_bytes = totals.bytes;
   report.quota_bytes = quota == kNoQuota ? 0 : quota;
-  report.checks_sessions = options_.summary->checks_sessions();
+  report.format_version = options_.summary->format_version();
   for (const std::string& advice :
-       {QuorumAdvice(), VersionAdvice(), quorum_.dial_advice()}) {
+       {QuorumAdvice(), upkeep_.VersionAdvice(), quorum_.dial_advice()}) {
     if (advice.empty()) continue;
     report.complaint += (report.complaint.empty() ? "" : "; ") + advice;
   }

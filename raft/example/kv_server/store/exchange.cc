@@ -12,6 +12,7 @@ constexpr uint64_t kStale = 4;
 constexpr uint64_t kHoldsDigest = 8;
 constexpr uint64_t kMayBeEvicted = 16;
 constexpr uint64_t kFuturePosition = 32;
+constexpr uint64_t kRepeated = 64;
 constexpr char kTooLongByte = '!';
 
 // These strings never leave the process.
@@ -45,23 +46,6 @@ raft::Result<Announcement> DecodeAnnouncement(std::string_view bytes) {
   return announcement;
 }
 
-std::string EncodeUpgrade(const std::set<raft::NodeId>& upgraded) {
-  std::string text;
-  AppendNumber(text, kSessionChecksVersion);
-  for (const raft::NodeId id : upgraded) AppendNumber(text, id);
-  return EncodeAnnouncement({raft::kNone, text});
-}
-
-std::optional<std::set<raft::NodeId>> UpgradeIn(const Announcement& said) {
-  Reader reader(said.clients);
-  if (said.id != raft::kNone || reader.Number() != kSessionChecksVersion) {
-    return std::nullopt;
-  }
-  std::set<raft::NodeId> upgraded;
-  while (!reader.Rest().empty()) upgraded.insert(reader.Number());
-  return upgraded;
-}
-
 std::string EncodeOutcome(const Outcome& outcome) {
   std::string bytes;
   AppendNumber(bytes, (outcome.ok ? kOk : 0) | (outcome.found ? kFound : 0) |
@@ -90,6 +74,17 @@ std::string EncodeRefusalWithDigest(std::string_view digest) {
 
 bool HoldsDigest(std::string_view outcome) {
   return (static_cast<uint8_t>(outcome.at(0)) & kHoldsDigest) != 0;
+}
+
+std::string EncodeRepeatedOutcome(const Outcome& outcome) {
+  std::string bytes = EncodeOutcome(outcome);
+  // Only a refusal for a value differs from the first outcome.
+  if (!outcome.ok && outcome.found) bytes[0] |= static_cast<char>(kRepeated);
+  return bytes;
+}
+
+bool IsRepeated(std::string_view outcome) {
+  return (static_cast<uint8_t>(outcome.at(0)) & kRepeated) != 0;
 }
 
 std::string EncodeSessionRefusal(SessionRefusal refusal) {

@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -33,12 +32,6 @@ struct Announcement {
 std::string EncodeAnnouncement(const Announcement& announcement);
 raft::Result<Announcement> DecodeAnnouncement(std::string_view bytes);
 
-// The entry that replicates the SessionHorizon, if every member is then among
-// `upgraded`. It is an announcement of no member, which older releases skip.
-std::string EncodeUpgrade(const std::set<raft::NodeId>& upgraded);
-// The reverse; nothing for any other announcement.
-std::optional<std::set<raft::NodeId>> UpgradeIn(const Announcement& said);
-
 // What became of a command. The value before it is there only if that was in
 // the way.
 std::string EncodeOutcome(const Outcome& outcome);
@@ -47,14 +40,15 @@ Outcome DecodeOutcome(std::string_view bytes);
 // returns `digest` as the value, and HoldsDigest tells the two forms apart.
 std::string EncodeRefusalWithDigest(std::string_view digest);
 bool HoldsDigest(std::string_view outcome);
+// The outcome of a retry, whose session has not kept the value.
+std::string EncodeRepeatedOutcome(const Outcome& outcome);
+bool IsRepeated(std::string_view outcome);
 // The outcome of a write that its session did not allow.
 std::string EncodeSessionRefusal(SessionRefusal refusal);
 std::optional<SessionRefusal> SessionRefusalIn(std::string_view outcome);
 
 struct Question {
-  // kSession has an encoded Command as its text. The answer is the outcome that
-  // the sessions decide, or empty if the command would be executed.
-  enum class Kind : uint8_t { kValue, kPairs, kStoredKey, kMembers, kSession };
+  enum class Kind : uint8_t { kValue, kPairs, kStoredKey, kMembers };
   Kind kind = Kind::kValue;
   std::string text = {};  // The key, or how those begin that are wanted.
   uint64_t limit = 0;     // kPairs: how many at most,

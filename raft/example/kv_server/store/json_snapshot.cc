@@ -137,7 +137,7 @@ raft::Result<Store> ReadJson(std::string_view text, size_t clients_kept) {
 raft::Result<Store> ReadJson(Source& text, size_t clients_kept) {
   SourceBuffer buffer(text);
   std::istream stream(&buffer);
-  Store store(clients_kept);
+  Store store(clients_kept, SessionValues::kDropped);
   PairReader reader(store);
   if (!Json::sax_parse(stream, &reader) || !reader.found_object()) {
     return raft::Fail(raft::ErrorCode::kBadBytes,

@@ -6,7 +6,9 @@
 #include <vector>
 
 #include "raft/example/kv/bytes.h"
+#include "raft/example/kv_server/store/exchange.h"
 #include "raft/example/kv_server/store/key_lookup.h"
+#include "raft/example/kv_server/store/quota.h"
 
 namespace kv {
 namespace {
@@ -80,6 +82,11 @@ Command CommandFor(KeyWrite write, const Store& store, Digest digest) {
     command.kind = value ? Command::Kind::kCreate : Command::Kind::kReplace;
   }
   return command;
+}
+
+bool IsAlwaysAdmitted(std::string_view command) {
+  return command.empty() || command.front() == kAnnouncementByte ||
+         command.front() == kKeyDeleteByte || IsDelete(KindIn(command));
 }
 
 }  // namespace kv

@@ -35,4 +35,7 @@ raft::Result<KeyWrite> DecodeKeyWrite(std::string_view data);
 // Returns the command that has the effect of `write` on `store` as it is.
 Command CommandFor(KeyWrite write, const Store& store, Digest digest);
 
+// True for deletes and announcements, which need neither quota nor free space.
+bool IsAlwaysAdmitted(std::string_view command);
+
 }  // namespace kv

@@ -5,7 +5,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <set>
+#include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -15,6 +16,8 @@
 #include "raft/example/kv/store.h"
 #include "raft/example/kv_server/store/conditions.h"
 #include "raft/example/kv_server/store/members.h"
+#include "raft/example/kv_server/store/notices.h"
+#include "raft/example/kv_server/store/quota.h"
 #include "raft/example/kv_server/store/session_horizon.h"
 #include "raft/example/kv_server/store/snapshot_input.h"
 #include "raft/example/kv_server/store/state_summary.h"
@@ -79,23 +82,34 @@ class Machine : public raft::StateMachine {
   // no id counts as removed.
   void ResetMembers();
 
-  // An upper bound of what the pairs take in a snapshot. From any thread.
+  // The server's NodeOptions::admit, on member `self` with the quota `own`. It
+  // refuses a put while space is low, or if it could take the store past the
+  // lowest quota of the members. From any thread, as is the next.
+  raft::Result<void> Admit(std::string_view command, const raft::LogLoad& load,
+                           raft::NodeId self, const Quota& own) const;
+  // An upper bound of what the pairs take in a snapshot.
   uint64_t pair_bytes() const { return summary_.Newest().bytes; }
   const StateSummary& summary() const { return summary_; }
 
  private:
   raft::Result<void> Load(const raft::Snapshot& snapshot, SnapshotInput& data);
   raft::Result<std::string> Execute(raft::Index index, const Command& command);
-  std::string SessionOutcome(const Command& command) const;
-  void Upgrade(raft::Index index, const std::set<raft::NodeId>& upgraded);
-  void SetHorizon(const SessionHorizon& horizon);
+  void Take(raft::Index index, const Notice& notice);
+  void BeginFormats(raft::Index index, const FormatNotice& notice);
+  void ReadJsonMembers(const Members& before, const raft::ConfState& members);
+  Store EmptyStore() const;
+  void ReplaceStore(Store store);
+  // The bytes that the put `command` adds to the pairs; negative if it frees.
+  std::optional<int64_t> GrowthBy(std::string_view command) const;
   std::string EncodeResult(const Outcome& outcome);
   void Add(raft::NodeId id, std::string_view address);
   void Remove(raft::NodeId id);
 
   const MachineOptions options_;
   Roster& roster_;
-  Store store_;
+  // The apply thread holds it to change `store_`, and Admit to read it.
+  mutable std::mutex store_mutex_;
+  Store store_ = EmptyStore();
   SessionHorizon horizon_;
   Members members_;
   StateSummary summary_{options_.compatible, options_.changes_kept};

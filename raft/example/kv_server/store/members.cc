@@ -27,4 +27,20 @@ Members ReadMembers(Reader& reader) {
   return members;
 }
 
+void AppendSettingsTo(std::string& bytes, const Members& members) {
+  for (const auto& [id, member] : members.there) {
+    AppendNumber(bytes, member.quota.bytes);
+    AppendNumber(bytes, member.quota.bytes_per_key);
+    AppendNumber(bytes, member.awaits_promotion ? 1 : 0);
+  }
+}
+
+void ReadSettings(Reader& reader, Members& members) {
+  for (auto& [id, member] : members.there) {
+    member.quota.bytes = reader.Number();
+    member.quota.bytes_per_key = reader.Number();
+    member.awaits_promotion = reader.Number() != 0;
+  }
+}
+
 }  // namespace kv

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "raft/example/kv/bytes.h"
+#include "raft/example/kv_server/store/quota.h"
 #include "raft/types.h"
 
 namespace kv {
@@ -14,6 +15,9 @@ namespace kv {
 struct Member {
   std::string peers;    // Where it listens for its peers: http://HOST:PORT.
   std::string clients;  // The same for clients; empty: it has not said so yet.
+  // Its settings: see notices.h.
+  Quota quota = {};
+  bool awaits_promotion = false;
   friend bool operator==(const Member&, const Member&) = default;
 };
 
@@ -25,8 +29,13 @@ struct Members {
   friend bool operator==(const Members&, const Members&) = default;
 };
 
+// Leaves the settings out.
 void AppendTo(std::string& bytes, const Members& members);
 // The reverse. What is cut short fails the reader.
 Members ReadMembers(Reader& reader);
+
+// The settings of each member, in the order of their ids.
+void AppendSettingsTo(std::string& bytes, const Members& members);
+void ReadSettings(Reader& reader, Members& members);
 
 }  // namespace kv

@@ -1,11 +1,6 @@
 #include "raft/example/kv_server/store/quota.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
-
-#include "raft/example/kv_server/store/exchange.h"
-#include "raft/example/kv_server/store/key_write.h"
 
 namespace kv {
 namespace {
@@ -62,29 +57,6 @@ uint64_t PairBytesAfter(uint64_t pair_bytes, const raft::LogLoad& load,
   return pair_bytes + kPairOverheadBytes +
          (load.unapplied_bytes + command_bytes) *
              (compatible ? kJsonEscapeBytes : 1);
-}
-
-raft::Result<void> AdmitCommand(std::string_view command,
-                                const raft::LogLoad& load, uint64_t pair_bytes,
-                                bool compatible) {
-  if (command.empty() || command.front() == kAnnouncementByte ||
-      command.front() == kKeyDeleteByte || IsDelete(KindIn(command))) {
-    return {};
-  }
-  if (load.low_on_space) {
-    return raft::Fail(raft::ErrorCode::kIo,
-                      "the disk of this member is nearly full: delete keys or "
-                      "free disk space");
-  }
-  if (!load.large_snapshots && PairBytesAfter(pair_bytes, load, command.size(),
-                                              compatible) > kPairBytesMax) {
-    return raft::Fail(
-        raft::ErrorCode::kIo,
-        fmt::format("the store holds {} bytes, and a snapshot of more than {} "
-                    "could not be loaded: delete keys",
-                    pair_bytes, kPairBytesMax));
-  }
-  return {};
 }
 
 }  // namespace kv

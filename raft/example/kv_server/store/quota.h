@@ -1,4 +1,4 @@
-// Decides, before a write is proposed, whether there is room for it.
+// Decides, before a write enters the log, whether there is room for it.
 //
 // A write that was proposed is always applied: members would diverge if each
 // decided by its own disk or flags.
@@ -7,21 +7,16 @@
 #include <cstdint>
 #include <string_view>
 
-#include "raft/base/error.h"
 #include "raft/cluster/node/glance.h"
 #include "raft/cluster/node/node_options.h"
 #include "raft/example/kv/command.h"
 
 namespace kv {
 
-// Without LogLoad::large_snapshots, the leader lets the pairs grow to this
-// size. The rest of a snapshot is for members and client sessions, which need
-// 42 MB at most.
-inline constexpr uint64_t kPairBytesMax =
-    raft::kSnapshotDataBytesMax - (64 << 20);
-// The largest quota in that case. A member that receives a write checks the
-// quota against its own state, which may lag behind the leader's.
-inline constexpr uint64_t kQuotaBytesMax = kPairBytesMax - (64 << 20);
+// The largest quota without LogLoad::large_snapshots. The rest of a snapshot is
+// for members and client sessions, and for writes that another leader admits.
+inline constexpr uint64_t kQuotaBytesMax =
+    raft::kSnapshotDataBytesMax - (128 << 20);
 // The largest --quota-bytes.
 inline constexpr uint64_t kNoQuota = uint64_t{1} << 60;
 
@@ -29,6 +24,7 @@ struct Quota {
   uint64_t bytes = kNoQuota;  // For the sum of PairBytes.
   // What each stored key takes off `bytes`, for its memory beyond PairBytes.
   uint64_t bytes_per_key = 0;
+  friend bool operator==(const Quota&, const Quota&) = default;
 };
 
 // Returns the default quota of a process that may use `memory_bytes`.
@@ -49,12 +45,5 @@ bool IsDelete(Command::Kind kind);
 // command of `command_bytes`. `pair_bytes` is their size now.
 uint64_t PairBytesAfter(uint64_t pair_bytes, const raft::LogLoad& load,
                         uint64_t command_bytes, bool compatible);
-
-// The server's NodeOptions::admit. It admits deletes and announcements always,
-// and other commands unless the disk is nearly full or they could take the
-// pairs past what a snapshot can hold.
-raft::Result<void> AdmitCommand(std::string_view command,
-                                const raft::LogLoad& load, uint64_t pair_bytes,
-                                bool compatible);
 
 }  // namespace kv

@@ -1,17 +1,8 @@
 #include "raft/example/kv_server/store/session_horizon.h"
 
-#include <fmt/format.h>
-
 #include <utility>
 
 namespace kv {
-
-std::string UpgradeAdvice(raft::NodeId id) {
-  return fmt::format(
-      "member {} runs a release before 0.9.0, which cannot apply this "
-      "cluster's log: upgrade it",
-      id);
-}
 
 SessionHorizon SessionHorizon::Assumed(const Sessions& sessions,
                                        raft::Index index, bool replicated) {

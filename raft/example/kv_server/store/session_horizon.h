@@ -17,12 +17,6 @@
 
 namespace kv {
 
-// The raft::kPeerVersion from which members apply Command::since.
-inline constexpr uint64_t kSessionChecksVersion = 2;
-
-// Returns why member `id` of an earlier version is refused.
-std::string UpgradeAdvice(raft::NodeId id);
-
 enum class SessionRefusal : uint8_t {
   kMayBeEvicted,  // The write may have been applied before.
   kFuturePosition,

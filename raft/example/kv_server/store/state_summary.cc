@@ -65,6 +65,18 @@ std::optional<PairTotals> StateSummary::At(raft::Index index) const {
   return std::prev(later)->totals;
 }
 
+uint64_t StateSummary::QuotaInForce(raft::NodeId self, const Quota& own,
+                                    const raft::LogLoad& load) const {
+  const std::lock_guard lock(mutex_);
+  const uint64_t keys = versions_.back().totals.keys;
+  uint64_t lowest = EffectiveQuota(own, keys, load);
+  for (const auto& [id, member] : members_.there) {
+    if (id == self) continue;
+    lowest = std::min(lowest, EffectiveQuota(member.quota, keys, load));
+  }
+  return lowest;
+}
+
 Members StateSummary::members() const {
   const std::lock_guard lock(mutex_);
   return members_;

@@ -45,15 +45,20 @@ class StateSummary {
   // The state is `store`, from a snapshot at `index`.
   void Restored(raft::Index index, const Store& store);
   void SetMembers(const Members& members);
-  void SetChecksSessions(bool checks) { checks_sessions_ = checks; }
+  void SetFormatVersion(uint64_t version) { format_version_ = version; }
 
   PairTotals Newest() const;
   // The totals after entry `index`, or nothing if they are no longer kept.
   // REQUIRES: that entry is applied.
   std::optional<PairTotals> At(raft::Index index) const;
   Members members() const;
+  // The lowest quota of the members, with `own` in place of that of `self`.
+  uint64_t QuotaInForce(raft::NodeId self, const Quota& own,
+                        const raft::LogLoad& load) const;
+  // Of the last FormatNotice that has taken effect, or 0.
+  uint64_t format_version() const { return format_version_; }
   // True once the SessionHorizon is replicated.
-  bool checks_sessions() const { return checks_sessions_; }
+  bool checks_sessions() const { return format_version_ != 0; }
 
  private:
   struct Version {
@@ -65,7 +70,7 @@ class StateSummary {
            const raft::Payload& value) const;
 
   const bool compatible_;
-  std::atomic<bool> checks_sessions_ = false;
+  std::atomic<uint64_t> format_version_ = 0;
   const size_t changes_kept_;                   // At least 1.
   mutable std::mutex mutex_;                    // Guards everything below.
   std::deque<Version> versions_ = {Version()};  // Never empty; oldest first.

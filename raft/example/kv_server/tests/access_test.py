@@ -5,6 +5,7 @@ access_test.py KV_SERVER KV
 """
 
 import http.client
+import http.server
 import json
 import re
 import shutil
@@ -12,6 +13,7 @@ import signal
 import socket
 import ssl
 import subprocess
+import threading
 import time
 
 from processes import Cluster, await_that, free_ports
@@ -337,13 +339,15 @@ class WebPagesTest(ServerCase):
 
         for port, target in (
             *((1, path) for path in ("/ready", "/-/kv/?prefix=", "/-/backup", "/-/status")),
-            (9, "/raft/probing"),
+            (9, "/raft"),
         ):
             status, _, body = ask(port, target, "other.test")
             self.assertEqual(status, 421, target)
             self.assertIn(b"--allow-host", body)
             for host in ("localhost:1", "192.0.2.7", "[2001:db8::1]:1", socket.gethostname()):
-                self.assertEqual(ask(port, target, host)[0], 200, host)
+                self.assertEqual(ask(port, target, host)[0], 200 if port == 1 else 405, host)
+            for host in ("localhost:x.other.test", "[::1]x", "[::1"):
+                self.assertEqual(ask(port, target, host)[0], 400, host)
         for target in ("/-/livez", "/-/readyz", "/-/metrics"):
             self.assertEqual(ask(1, target, "other.test")[0], 200)
         with socket.create_connection(("127.0.0.1", cluster.ports[1]), 60) as stream:
@@ -359,11 +363,38 @@ class WebPagesTest(ServerCase):
         self.assertEqual(cluster.retry("PUT", "/-/members/2?learner", url)[0], 204)
         self.assertEqual(cluster.ask(1, *read)[0], 200)
 
+    def test_members_pass_however_they_spell_an_address(self):
+        cluster = Cluster(self.kv_server, self.folder, 2, ("--tick", "50", "--cluster-id", "7"))
+        cluster.known_to = lambda member: {
+            one: url if one == member else url.replace("127.0.0.1", "127.1")
+            for one, url in cluster.peers.items()
+        }
+        self.enterContext(cluster)
+        self.assertEqual(cluster.retry("PUT", "/k", b"v")[0], 204)
+
+    def test_the_text_of_a_peers_refusal_is_in_the_complaint(self):
+        class Refusing(http.server.BaseHTTPRequestHandler):
+            def do_GET(self):
+                self.send_response(421)
+                self.end_headers()
+                self.wfile.write(b"not \x1b[1mhere\nsecond line")
+
+            def log_message(self, *_):
+                pass
+
+        peer = self.enterContext(http.server.HTTPServer(("127.0.0.1", 0), Refusing))
+        threading.Thread(target=peer.serve_forever).start()
+        self.addCleanup(peer.shutdown)
+        cluster = self.cluster(1)
+        cluster.retry("PUT", "/-/members/2?learner", f"http://127.0.0.1:{peer.server_port}")
+        await_that("the text", lambda: "421: not ?[1mhere" in cluster.status(1)["complaint"])
+        self.assertNotIn("second line", cluster.status(1)["complaint"])
+
     def test_allow_host_adds_names_on_both_ports(self):
         cluster = self.cluster(2, "--allow-host", "kv.test,[::1]")
         cluster.ports[9] = int(cluster.peers[1].rsplit(":", 1)[1])
-        for port, target in ((1, "/-/status"), (9, "/raft/probing")):
-            for host, status in (("kv.test:80", 200), ("[::1]", 200), ("other.test", 421)):
+        for port, target, passed in ((1, "/-/status", 200), (9, "/raft", 405)):
+            for host, status in (("kv.test:80", passed), ("[::1]", passed), ("other.test", 421)):
                 got = cluster.ask(port, "GET", target, None, {"Host": host})
                 self.assertEqual(got[0], status)
         absolute = cluster.ask(1, "GET", "http://other.test/a", None, {"Host": "kv.test"})

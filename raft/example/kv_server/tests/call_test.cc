@@ -70,11 +70,12 @@ TEST(Call, BelowTheDashKeysHaveLevelsConditionsAndSessions) {
   const auto replace = Read("PUT", "/-/kv/a",
                             {{"if-match", "\"an%20old %22one\""},
                              {"Client-Id", "7"},
-                             {"Client-Sequence", "0x10"}},
+                             {"Client-Sequence", "0x10"},
+                             {"Client-Since", "5"}},
                             "new");
   ASSERT_TRUE(replace);
   EXPECT_EQ(replace->command, (Command{Command::Kind::kReplace, 7, 16, "/a",
-                                       "new", "an old \"one", kNoPosition}));
+                                       "new", "an old \"one", 5}));
   EXPECT_EQ(Read("PUT", "/-/kv/a", {{"If-None-Match", "*"}})->command.kind,
             Command::Kind::kCreate);
   EXPECT_EQ(Read("DELETE", "/-/kv/a", {{"If-Match", "\"\""}})->command.kind,

@@ -69,7 +69,7 @@ TEST(Changes, AddingTakesNobodysVoteOrAddress) {
 TEST(Changes, OnlyMembersArePromotedAndRemoved) {
   EXPECT_EQ(StatusOf(Promote(7)), 404u);
   EXPECT_EQ(StatusOf(Remove(7)), 404u);
-  EXPECT_EQ(StatusOf(Remove(9)), 204u);
+  EXPECT_EQ(StatusOf(Remove(9)), kProposed);  // To wait until it is complete.
   EXPECT_EQ(StatusOf(Add(9, "9")), 409u);
 }
 

@@ -14,7 +14,8 @@ class FailoverTest(ServerCase):
         leader = cluster.leader()
         follower = leader % 3 + 1
         await_that("it follows", lambda: cluster.status(follower)["leader"] == leader)
-        session = {"Client-Id": "7", "Client-Sequence": "1", "If-None-Match": "*"}
+        session = {"Client-Id": "7", "Client-Sequence": "1", "Client-Since": "1",
+                   "If-None-Match": "*"}
         plain, safe = (cluster.connection(cluster.ports[follower], 60) for _ in "12")
         self.addCleanup(plain.close)
         self.addCleanup(safe.close)

@@ -185,12 +185,18 @@ class FullDiskTest(unittest.TestCase):
         self.assert_value("/0", value_of(0, 200_000))
         self.assertEqual(cluster.retry("GET", "/1")[0], 404)
 
-    def test_a_follower_waits_for_room_for_the_leaders_snapshot(self):
+    def test_a_follower_waits_for_room_for_a_snapshot_in_chunks(self):
+        self.await_room_for_a_snapshot(values=8)
+
+    def test_a_follower_waits_for_room_for_a_snapshot_in_one_message(self):
+        self.await_room_for_a_snapshot(values=3)
+
+    def await_room_for_a_snapshot(self, values):
         cluster = self.start(3, 64, *SMALL_SEGMENTS)
         self.await_put(204)
         cluster.kill(3)
         cluster.processes.pop(3)
-        for number in range(8):
+        for number in range(values):
             self.assertEqual(self.put(f"/{number}", value_of(number, MIB)), 204)
         # Low space makes the others drop their logs, so that 3 needs a snapshot.
         others = self.fill_all()
@@ -209,8 +215,20 @@ class FullDiskTest(unittest.TestCase):
         await_that("the follower's report", reports_it)
         self.assertEqual(list(self.home(3).rglob("*.tmp")), [])
         foreign.unlink()
-        self.assert_value("/7", value_of(7, MIB))
+        self.assert_value(f"/{values - 1}", value_of(values - 1, MIB))
         await_that("the end of the report", lambda: not reports_it())
+
+    def test_the_only_member_with_room_refuses_writes_and_commits_deletes(self):
+        cluster = self.start(3, 32, *SMALL_SEGMENTS)
+        self.await_put(204)
+        leader = cluster.leader()
+        healthy = leader % 3 + 1
+        foreign = [fill(self.home(one)) for one in cluster.processes if one != healthy]
+        await_that("it leads", lambda: cluster.status(healthy)["leader"] == healthy)
+        self.await_put(507)
+        self.delete("/probe")
+        foreign[0].unlink()
+        await_that("a write", lambda: cluster.ask(healthy, "PUT", "/k", b"v")[0] == 204)
 
     def test_writes_resume_when_the_space_returns(self):
         self.start(1, 16, *SMALL_SEGMENTS)

@@ -143,7 +143,7 @@ class FormsTest(OneServer):
         self.assertEqual(self.status("GET", "/none", None, {"If-Match": "*"}), 404)
 
     def test_compare_and_set_works_for_values_of_any_size(self):
-        session = {"Client-Id": "1", "Client-Sequence": "1"}
+        session = {"Client-Id": "1", "Client-Sequence": "1", "Client-Since": "1"}
         for size in (1024, 1025, 3000, 8 << 20):
             old, new = b"x" * size, b"x" * (size - 1) + b"y"
             self.ask("PUT", "/k", old)
@@ -152,7 +152,8 @@ class FormsTest(OneServer):
             refused = self.ask("PUT", "/k", old, match)
             self.assertEqual(refused[0], 412)
             self.assertEqual(refused[1]["ETag"], self.ask("HEAD", "/k")[1]["ETag"])
-        # A session remembers only a prefix, whose tag would be wrong.
+        # A session keeps no value, so only the first response has its tag.
+        self.assertIn("ETag", self.ask("PUT", "/k", "", match | session)[1])
         self.assertNotIn("ETag", self.ask("PUT", "/k", "", match | session)[1])
         self.ask("PUT", "/k", "x" * 100_000)
         self.assertEqual(self.kv("cas", "k", "x" * 99_999, "y").returncode, 1)

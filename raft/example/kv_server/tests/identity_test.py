@@ -199,15 +199,14 @@ class IdentityTest(unittest.TestCase):
         cluster.start(1, "--cluster-id", "0x1000")
         self.assert_exits(cluster, 1, 2, "start without one")
 
-    def test_ids_wait_for_a_member_that_has_not_announced_its_version(self):
+    def test_a_wipe_is_noticed_although_an_initial_member_has_never_started(self):
         cluster = self.cluster(3, "--cluster-id", "7")
         cluster.start(1)
         cluster.start(2)
-        self.put(cluster, "/k", b"v")
-        status, _, body = cluster.ask(cluster.leader(), "GET", "/-/identity")
-        self.assertEqual((status, body), (503, b"no leader has published ids yet\n"))
-        cluster.start(3)
-        self.ids(cluster, 1, 3)
+        self.ids(cluster, 1, 2)
+        self.wipe(cluster, 2)
+        cluster.start(2)
+        self.assert_exits(cluster, 2, 1, "has lost entries or votes")
 
     def test_adding_or_dropping_compat_creates_no_second_store(self):
         compat = ("--compat", "raftexample")

@@ -134,9 +134,7 @@ TEST(KeyWrite, IsReadBackAndRefusedWhenCut) {
 
 TEST(KeyWrite, OnlyADeleteIsAdmittedOnAFullDisk) {
   const auto admits = [](Command::Kind kind) {
-    return AdmitCommand(EncodeKeyWrite({.command = {.kind = kind}}),
-                        {.low_on_space = true}, 0, false)
-        .has_value();
+    return IsAlwaysAdmitted(EncodeKeyWrite({.command = {.kind = kind}}));
   };
   EXPECT_TRUE(admits(Command::Kind::kDeleteEqual));
   EXPECT_FALSE(admits(Command::Kind::kPut));

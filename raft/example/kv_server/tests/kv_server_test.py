@@ -66,7 +66,7 @@ class KvServerTest(unittest.TestCase):
 
     def test_a_retry_after_a_crash_takes_effect_once(self):
         with self.cluster(3, "--snapshot-every", "5") as cluster:
-            session = {"Client-Id": "7", "Client-Sequence": "1"}
+            session = {"Client-Id": "7", "Client-Sequence": "1", "Client-Since": "1"}
             create = {**session, "If-None-Match": "*"}
             self.assert_status(
                 204, cluster.retry("PUT", "/-/kv/a", b"1", create))
@@ -76,7 +76,7 @@ class KvServerTest(unittest.TestCase):
             cluster.kill(crashed)
             self.assert_status(
                 204, cluster.retry("PUT", "/-/kv/a", b"1", create))
-            del create["Client-Id"], create["Client-Sequence"]
+            create = {"If-None-Match": "*"}
             self.assert_status(
                 412, cluster.retry("PUT", "/-/kv/a", b"1", create))
 
@@ -167,7 +167,7 @@ class KvServerTest(unittest.TestCase):
     # It begins as the only voter, and on its way through its log is none any
     # more: what stands behind that may never be committed.
     def test_who_was_alone_answers_though_a_voter_it_has_added_is_away(self):
-        with self.cluster(1, "--snapshot-every", "5") as cluster:
+        with self.cluster(1, "--snapshot-every", "5", "--compat", "raftexample") as cluster:
             for _ in range(5):
                 self.assert_status(204, cluster.retry("PUT", "/a", b"1"))
             await_that("a snapshot names nobody else",

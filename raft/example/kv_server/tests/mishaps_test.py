@@ -25,7 +25,7 @@ KV_SERVER = None
 KV = None
 AS_PEER = {"X-Server-Version": "3.4.23", "X-Etcd-Cluster-ID": "1000"}
 # Of a member 9 that knows no ids yet.
-IDENTITY = {"X-Raftproof-Identity": "2 9 1 0 0 0 0 0 0"}
+IDENTITY = {"X-Raftproof-Identity": "3 9 1 0 0 0 0 0 0 0 0"}
 
 
 def field(tag, data):
@@ -156,8 +156,8 @@ class MishapsTest(unittest.TestCase):
         cluster.retry("POST", "/-/members/1/lead")
         for sender, data in (9, b"\xffno command"), (2, b"x" * (11 << 20)):
             proposal = bytes([8, 2, 16, 1, 24, sender]) + field(7, field(4, data))
-            self.assertEqual(self.ask_as_peer("POST", "/raft", proposal).status,
-                             204)
+            answer = self.ask_as_peer("POST", "/raft", proposal)
+            self.assertEqual(answer.status, 204, answer.read())
             self.assert_works(1, 2)
 
     def test_a_stream_that_is_refused_says_by_whom(self):

@@ -5,6 +5,7 @@ operations_test.py KV_SERVER KV
 """
 
 import http.server
+import itertools
 import json
 import os
 import pathlib
@@ -102,7 +103,8 @@ class BackupTest(OperationsCase):
 
     def test_a_backup_becomes_a_cluster_with_other_members(self):
         old = self.filled(3)
-        session = {"Client-Id": "7", "Client-Sequence": "1", "If-None-Match": "*"}
+        session = {"Client-Id": "7", "Client-Sequence": "1", "Client-Since": "1",
+                   "If-None-Match": "*"}
         self.assertEqual(old.retry("PUT", "/once", b"1", session)[0], 204)
         self.kv(old, "remove", 3)
         saved = json.loads(self.kv(old, "backup", self.backup, "--json"))
@@ -289,14 +291,13 @@ class ForceTest(OperationsCase):
         self.join(cluster, 2)
         self.assert_holds(cluster, PAIRS, [2])
 
-    def test_after_a_mistyped_second_member_errors_name_the_way_out(self):
-        cluster = self.filled(1)
-        mistyped = cluster.add_ports(2)
-        self.kv(cluster, "add", 2, mistyped)
+    def test_after_the_loss_of_one_of_two_errors_name_the_way_out(self):
+        cluster = self.filled(2)
+        cluster.kill(2)
         self.await_complaint(cluster, 1, "--force-new-cluster")
         for command in (("get", "key0"), ("put", "k", "v"), ("remove", 2), ("list",)):
             said = self.kv(cluster, "--timeout", 2000, *command, code=1)
-            self.assertIn(f"member 2 at {mistyped}", said)
+            self.assertIn(f"member 2 at {cluster.peers[2]}", said)
             self.assertIn("--force-new-cluster", said)
         self.kv(cluster, "get", "key0", "--stale")
         cluster.kill(1)
@@ -305,6 +306,81 @@ class ForceTest(OperationsCase):
 
 
 class MembershipTest(OperationsCase):
+    def test_a_second_member_votes_only_once_it_has_caught_up(self):
+        cluster = self.filled(1, "--snapshot-every", "5")
+        self.kv(cluster, "add", 2, "http://127.0.0.1:1")
+        self.put(cluster, "/key0", PAIRS["/key0"])
+        self.kv(cluster, "update", 2, cluster.add_ports(2))
+        for key, value in PAIRS.items():
+            self.put(cluster, key, value)
+        cluster.kill(1)
+        cluster.start(1)
+        self.assertTrue(self.members(cluster)[2]["learner"])
+        cluster.start(2, "--join")
+        await_that("a promotion", lambda: not self.members(cluster)[2].get("learner"))
+
+    def test_the_last_member_leads_after_a_removal_and_a_power_cut(self):
+        for removes_leader in (False, True):
+            cluster = self.filled(2, "--unsynced-in-memory", "1")
+            removed = cluster.leader() if removes_leader else 3 - cluster.leader()
+            self.kv(cluster, "remove", removed)
+            for member in (1, 2):
+                cluster.kill(member)
+            cluster.start(3 - removed)
+            self.assert_holds(cluster, PAIRS)
+
+    def test_with_compat_a_restarted_member_lists_and_dials_every_voter(self):
+        cluster = self.filled(2, "--compat", "raftexample", "--snapshot-every", "5")
+        first = dict(cluster.peers)
+        self.kv(cluster, "add", 3, cluster.add_ports(3))
+        cluster.start(3, "--join")
+        for key, value in PAIRS.items():
+            self.put(cluster, key, value)
+        for member in (1, 2):
+            cluster.kill(member)
+        cluster.known_to = lambda _: first
+        cluster.start(1)
+        self.put(cluster, "/k", b"v", [1])
+        listed = json.loads(cluster.retry("GET", "/-/members", members=[1])[2])
+        self.assertEqual({one["id"]: one["peers"] for one in listed}, cluster.peers)
+
+    def test_a_leader_whose_snapshot_files_have_vanished_makes_another(self):
+        cluster = self.filled(1, "--snapshot-every", "5")
+        self.join(cluster, 2)
+        cluster.kill(2)
+        stopped = cluster.status(1)["commit"]
+        while cluster.status(1)["first"] <= stopped + 1:
+            self.put(cluster, "/key0", PAIRS["/key0"])
+        await_that("the last snapshot", lambda: (
+            (now := cluster.status(1))["snapshot"] + 5 > now["applied"]))
+        for file in cluster.directory.glob("kv-1/snap/*.snap"):
+            file.unlink()
+        cluster.start(2, "--join")
+        self.assert_holds(cluster, PAIRS, [2])
+        self.assertIn("is missing", cluster.log(1).read_text())
+        self.assertEqual(cluster.stop(1), 0)
+
+    def test_every_member_refuses_a_write_beyond_the_lowest_quota(self):
+        cluster = self.filled(3)
+        cluster.kill(3)
+        cluster.start(3, "--quota-bytes", "100000")
+        large = bytes(100_000)
+        numbers = itertools.count()
+
+        def is_refused(member):
+            key = f"/-/kv/large{next(numbers)}"
+            status = cluster.retry("PUT", key, large, members=[member])[0]
+            cluster.retry("DELETE", key)
+            return status == 507
+
+        await_that("the announcement", lambda: is_refused(1) and is_refused(2))
+        cluster.kill(3)
+        for leader in (1, 2):
+            self.assertEqual(cluster.follow("POST", f"/-/members/{leader}/lead")[0], 204)
+            self.assertTrue(is_refused(1) and is_refused(2))
+        self.kv(cluster, "remove", 3)
+        self.assertFalse(is_refused(1))
+
     def test_one_member_moves(self):
         cluster = self.filled(3)
         cluster.kill(3)

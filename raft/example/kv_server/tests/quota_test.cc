@@ -5,11 +5,14 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <variant>
 
 #include "raft/example/kv/command.h"
 #include "raft/example/kv/store.h"
 #include "raft/example/kv_server/store/exchange.h"
 #include "raft/example/kv_server/store/json_snapshot.h"
+#include "raft/example/kv_server/store/machine.h"
+#include "raft/example/kv_server/store/notices.h"
 
 namespace kv {
 namespace {
@@ -30,15 +33,77 @@ TEST(Quota, PairBytesBoundsBothSnapshotFormats) {
   }
 }
 
-TEST(Quota, TheLeaderAdmitsAPutUpToTheLimitAndNoFurther) {
-  const std::string put = Encode({.key = "k", .value = "v"});
-  const raft::LogLoad load = {.unapplied_bytes = 1000};
-  const uint64_t most =
-      kPairBytesMax - PairBytesAfter(0, load, put.size(), false);
-  EXPECT_LT(most, kPairBytesMax - 1000);
-  EXPECT_TRUE(AdmitCommand(put, load, most, false));
-  EXPECT_FALSE(AdmitCommand(put, load, most + 1, false));
-  EXPECT_FALSE(AdmitCommand(put, {.low_on_space = true}, 0, false));
+// The state machine of member 1, beside the members 2 and 3.
+class Admission : public testing::Test, Roster {
+ protected:
+  Admission() { machine_.ResetMembers(); }
+  void Joined(raft::NodeId /*id*/, const std::string& /*address*/) override {}
+  void Left(raft::NodeId /*id*/) override {}
+
+  void Apply(const std::string& data) {
+    machine_.Apply({.index = ++index_, .data = raft::Payload(data)}).value();
+  }
+  void Announce(raft::NodeId id, uint64_t bytes) {
+    Apply(EncodeNotice(QuotaNotice{id, {.bytes = bytes}}));
+  }
+  bool Admits(const std::string& command, const raft::LogLoad& load = {},
+              uint64_t own = kNoQuota) {
+    return machine_.Admit(command, load, 1, {.bytes = own}).has_value();
+  }
+
+  const std::string put_ = Encode({.key = "k", .value = std::string(900, 'v')});
+  Machine machine_{{.addresses = {{1, "a"}, {2, "b"}, {3, "c"}}}, *this};
+  raft::Index index_ = 0;
+};
+
+TEST_F(Admission, CountsTheEntriesThatAreNotApplied) {
+  EXPECT_TRUE(Admits(put_, {}, 2000));
+  EXPECT_FALSE(Admits(put_, {.unapplied_bytes = 1200}, 2000));
+  EXPECT_FALSE(Admits(put_, {.low_on_space = true}));
+}
+
+TEST_F(Admission, FollowsTheLowestLatestQuotaOfTheCurrentMembers) {
+  Announce(2, 5000);
+  Announce(3, 500);
+  EXPECT_FALSE(Admits(put_));
+  Announce(3, 4000);
+  EXPECT_TRUE(Admits(put_));
+  Announce(2, 500);
+  EXPECT_FALSE(Admits(put_));
+  raft::MembershipChange removal;
+  removal.made = true;
+  removal.change.changes.push_back({raft::ConfChangeType::kRemoveNode, 2});
+  machine_.Changed({}, removal).value();
+  EXPECT_TRUE(Admits(put_));
+}
+
+TEST_F(Admission, KeepsTheQuotasInASnapshot) {
+  Apply(EncodeNotice(FormatNotice{kMemberSettingsVersion, {1, 2, 3}}));
+  Announce(3, 500);
+  std::string bytes;
+  std::get<Machine::Pieces>(machine_.TakePicture())([&](std::string_view part) {
+    bytes += part;
+  }).value();
+  Announce(3, 5000);
+  machine_.Restore({.data = raft::Payload(bytes), .index = index_}).value();
+  EXPECT_FALSE(Admits(put_));
+}
+
+TEST_F(Admission, PassesAPutThatDoesNotGrowAStoreBeyondItsQuota) {
+  Apply(put_);
+  EXPECT_TRUE(Admits(put_, {}, 100));
+  EXPECT_FALSE(Admits(Encode({.key = "other"}), {}, 100));
+}
+
+TEST_F(Admission, AlwaysPassesDeletesAndAnnouncements) {
+  for (const std::string& command :
+       {Encode({.kind = Command::Kind::kDelete, .key = "k"}),
+        Encode({.kind = Command::Kind::kDeleteEqual, .key = "k"}),
+        Encode({.kind = Command::Kind::kDelete, .key = "k", .since = 300}),
+        EncodeNotice(QuotaNotice{1}),
+        EncodeAnnouncement({1, "http://a:1", 7})}) {
+    EXPECT_TRUE(Admits(command, {.low_on_space = true}, 1));
+  }
 }
 
 TEST(Quota, TheDefaultLeavesRoomForTwoMoreCopiesAndCountsKeys) {
@@ -50,17 +115,6 @@ TEST(Quota, TheDefaultLeavesRoomForTwoMoreCopiesAndCountsKeys) {
   EXPECT_LT(EffectiveQuota(quota, 1'000'000, load), quota.bytes - 64'000'000);
   EXPECT_EQ(EffectiveQuota(quota, kMemory, load), 1U);
   EXPECT_EQ(EffectiveQuota({.bytes = 1000}, 1'000'000, load), 1000U);
-}
-
-TEST(Quota, DeletesAndAnnouncementsAreAlwaysAdmitted) {
-  const raft::LogLoad full = {.low_on_space = true};
-  for (const std::string& command :
-       {Encode({.kind = Command::Kind::kDelete, .key = "k"}),
-        Encode({.kind = Command::Kind::kDeleteEqual, .key = "k"}),
-        Encode({.kind = Command::Kind::kDelete, .key = "k", .since = 300}),
-        EncodeUpgrade({1}), EncodeAnnouncement({1, "http://a:1", 7})}) {
-    EXPECT_TRUE(AdmitCommand(command, full, 2 * kPairBytesMax, false));
-  }
 }
 
 }  // namespace

@@ -15,9 +15,8 @@ EVICTING_CLIENTS = 20_000
 CONNECTIONS = 50
 
 
-def session(client, sequence, since=None):
-    headers = {"Client-Id": str(client), "Client-Sequence": str(sequence)}
-    return headers if since is None else headers | {"Client-Since": str(since)}
+def session(client, sequence, since):
+    return {"Client-Id": client, "Client-Sequence": sequence, "Client-Since": since}
 
 
 class EvictionTest(ServerCase):
@@ -27,9 +26,11 @@ class EvictionTest(ServerCase):
     def evict_all(self, cluster):
         def write(first):
             connection = cluster.connection(port, 60)
+            since = self.position(cluster)
             for client in range(first, first + EVICTING_CLIENTS // CONNECTIONS):
-                connection.request("PUT", "/other", b"", session(client, 1))
+                connection.request("PUT", "/other", b"", session(client, 1, since))
                 self.assertEqual((response := connection.getresponse()).status, 204)
+                since = response.headers["Raft-Index"]
                 response.read()
             connection.close()
 
@@ -39,8 +40,8 @@ class EvictionTest(ServerCase):
 
     def overwritten_writes(self, cluster):
         """Returns the sessions of writes to /owner that have been evicted."""
-        writes = [session(1, 1, self.position(cluster)), session(2, 2)]
-        for headers in (session(2, 1), *writes, {}, *writes):
+        writes = [session(client, client, self.position(cluster)) for client in (1, 2)]
+        for headers in (*writes, {}, *writes):
             value = "first" if headers else "second"
             self.assertEqual(cluster.retry("PUT", "/owner", value, headers)[0], 204)
         self.evict_all(cluster)
@@ -80,10 +81,13 @@ class EvictionTest(ServerCase):
         cluster.start(2)
         writes = self.overwritten_writes(cluster)
         self.assert_unknown(cluster, writes)
-        self.assertFalse(cluster.status(cluster.leader())["checks_sessions"])
-        cluster.start(3)
-        await_that("the checks are on", lambda: cluster.status(3).get("checks_sessions"))
-        self.assert_unknown(cluster, writes)
+
+    def test_a_session_needs_a_position(self):
+        cluster = self.cluster(1)
+        headers = {"Client-Id": "1", "Client-Sequence": "1"}
+        status, _, body = cluster.retry("PUT", "/k", b"v", headers)
+        self.assertEqual((status, b"needs Client-Since" in body), (400, True))
+        self.assertEqual(cluster.retry("GET", "/k")[0], 404)
 
 
 class Scripted(http.server.BaseHTTPRequestHandler):
@@ -101,23 +105,26 @@ class Scripted(http.server.BaseHTTPRequestHandler):
         self.respond(200, "41")
 
     def do_PUT(self):
-        self.rfile.read(int(self.headers["Content-Length"]))
+        self.rfile.read(int(self.headers.get("Content-Length", 0)))
         self.server.writes.append(self.headers)
         self.respond(*self.server.responses.pop(0))
+
+    def do_DELETE(self):
+        self.do_PUT()
 
     def log_message(self, *_):
         pass
 
 
 class ClientTest(ServerCase):
-    def put(self, *responses):
-        """Returns the exit code of `kv put`, and the positions that it sent."""
+    def put(self, *responses, words=("put", "k", "v")):
+        """Returns the exit code of `kv`, and the positions that it sent."""
         server = self.enterContext(http.server.HTTPServer(("127.0.0.1", 0), Scripted))
         server.responses, server.writes = [*responses, (204, "50")], []
         threading.Thread(target=server.serve_forever).start()
         self.addCleanup(server.shutdown)
         url = f"http://127.0.0.1:{server.server_port}"
-        code = self.kv("--servers", url, "put", "k", "v").returncode
+        code = self.kv("--servers", url, *words).returncode
         return code, [headers["Client-Since"] for headers in server.writes]
 
     def test_every_attempt_has_the_position_from_before_the_first(self):
@@ -129,6 +136,13 @@ class ClientTest(ServerCase):
     def test_a_refusal_does_not_hide_an_earlier_unknown_outcome(self):
         self.assertEqual(self.put((504, None), (421, None))[0], 3)
         self.assertEqual(self.put((504, None), (412, "50"))[0], 1)
+
+    def test_a_membership_change_is_not_refused_after_an_unknown_outcome(self):
+        for words in (("add", "4", "http://127.0.0.1:1"), ("remove", "4")):
+            for status in (404, 409, 421):
+                self.assertEqual(self.put((status, None), words=words)[0], 1)
+                self.assertEqual(self.put((504, None), (status, None), words=words)[0], 3)
+            self.assertEqual(self.put((504, None), words=words)[0], 0)
 
     def test_a_write_without_a_session_is_repeated_only_if_it_was_not_done(self):
         self.assertEqual(self.put((422, None), (504, None)), (3, ["41", None]))

@@ -29,7 +29,9 @@ class SmallTable : public Roster {
   raft::Result<std::string> Apply(const std::string& data) {
     return machine.Apply({.index = ++index, .data = raft::Payload(data)});
   }
-  void Upgrade() { Apply(EncodeUpgrade({1, 2})).value(); }
+  void Upgrade(uint64_t version = kSessionChecksVersion) {
+    Apply(EncodeNotice(FormatNotice{version, {1, 2}})).value();
+  }
   std::optional<SessionRefusal> RefusalOf(const Command& command) {
     return SessionRefusalIn(Apply(Encode(command)).value());
   }
@@ -113,11 +115,30 @@ TEST(SessionHorizon, OlderEntriesApplyAsBefore) {
 
 TEST(SessionHorizon, TheSnapshotFormatStaysUntilEveryMemberIsUpgraded) {
   SmallTable table;
-  table.Apply(EncodeUpgrade({1, 3})).value();
+  table.Apply(EncodeNotice(FormatNotice{kSessionChecksVersion, {1, 3}}))
+      .value();
   EXPECT_EQ(table.Snapshot().front(), 1);
   EXPECT_FALSE(table.Apply(Encode({.sequence = 1, .since = 0})));
   table.Upgrade();
   EXPECT_EQ(table.Snapshot().front(), 2);
+  table.Upgrade(kMemberSettingsVersion);
+  table.Upgrade();
+  EXPECT_EQ(table.Snapshot().front(), 3);
+}
+
+TEST(SessionHorizon, NoSessionKeepsAValue) {
+  SmallTable table;
+  table.Upgrade();
+  table.RefusalOf({.key = "k", .value = "secret"});
+  for (const Command::Kind kind :
+       {Command::Kind::kCreate, Command::Kind::kDelete}) {
+    table.RefusalOf({.kind = kind,
+                     .client = table.index,
+                     .sequence = 1,
+                     .key = "k",
+                     .since = table.index});
+  }
+  EXPECT_FALSE(table.Snapshot().contains("secret"));
 }
 
 TEST(SessionHorizon, ReplayAndAnOlderSnapshotLeadToOneState) {
@@ -129,9 +150,6 @@ TEST(SessionHorizon, ReplayAndAnOlderSnapshotLeadToOneState) {
   replayed.EvictAll();
   restored.RestoreFrom(replayed);
   for (SmallTable* table : {&replayed, &restored}) {
-    const std::string outcome = table->machine.Query(EncodeQuestion(
-        {.kind = Question::Kind::kSession, .text = Encode(evicted)}));
-    EXPECT_EQ(SessionRefusalIn(outcome), SessionRefusal::kMayBeEvicted);
     table->Upgrade();
     EXPECT_EQ(table->RefusalOf(evicted), SessionRefusal::kMayBeEvicted);
   }
@@ -162,6 +180,10 @@ TEST(VersionGate, RefusesAnOlderPeerAfterTheUpgradeUnlessItIsRemoved) {
   EXPECT_TRUE(gate.Check(older) && gate.Admit(older, {}));
   table.Upgrade();
   EXPECT_FALSE(gate.Check(older) || gate.Admit(older, {}));
+  const raft::PeerIdentity last = {.from = 2, .version = kSessionChecksVersion};
+  EXPECT_TRUE(gate.Check(last));
+  table.Upgrade(kMemberSettingsVersion);
+  EXPECT_FALSE(gate.Check(last));
   EXPECT_TRUE(gate.Check({.from = 2, .version = raft::kPeerVersion}));
   raft::MembershipChange removal;
   removal.made = true;

@@ -49,7 +49,7 @@ class SickMemberTest(ServerCase):
         fault = self.set_fault(sick, "low")
         healthy = cluster.leader(other_than=sick)
         self.await_complaint(cluster, sick, "nearly full")
-        name = f":{cluster.ports[sick]}: the disk of this member is nearly full"
+        name = f":{cluster.ports[sick]}: a disk is nearly full"
         done = self.kv_at(cluster, [sick, healthy], "put", "k", "v")
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertIn(name, done.stderr.decode())
@@ -69,7 +69,7 @@ class SickMemberTest(ServerCase):
         done = self.kv_at(cluster, cluster.ports, "put", "k", "v")
         self.assertEqual(done.returncode, 1)
         for port in cluster.ports.values():
-            self.assertIn(f":{port}: the disk", done.stderr.decode())
+            self.assertIn(f":{port}: a disk", done.stderr.decode())
 
     def test_a_stopping_leader_passes_over_a_full_member(self):
         cluster = self.cluster(3, *FAULTY_DISKS)

@@ -29,7 +29,7 @@ class SurroundingsTest(ServerCase):
         return int(DROPPED.search(cluster.retry("GET", "/-/metrics")[2])[1])
 
     def test_a_log_reader_that_exits_costs_lines_which_are_counted(self):
-        cluster, reader = self.logging_to_a_pipe()
+        cluster, reader = self.logging_to_a_pipe("--compat", "raftexample")
         self.enterContext(cluster)
         reader.close()
         self.assertEqual(cluster.retry("PUT", "/k", b"v")[0], 204)

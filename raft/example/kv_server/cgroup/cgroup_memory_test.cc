@@ -1,4 +1,4 @@
-#include "raft/example/kv_server/server/memory_limit.h"
+#include "raft/example/kv_server/cgroup/cgroup_memory.h"
 
 #include <gtest/gtest.h>
 
@@ -11,15 +11,19 @@
 namespace kv {
 namespace {
 
-uint64_t LimitWithFiles(const std::map<std::string, std::string>& files) {
+using Files = std::map<std::string, std::string>;
+
+CgroupMemory WithFiles(const Files& files) {
   const std::filesystem::path root = testing::TempDir() + "/cgroup_root";
   std::filesystem::remove_all(root);
   for (const auto& [path, text] : files) {
     std::filesystem::create_directories((root / path).parent_path());
     std::ofstream(root / path) << text << '\n';
   }
-  return CgroupMemoryLimit(root);
+  return ReadCgroupMemory(root);
 }
+
+uint64_t LimitWithFiles(const Files& files) { return WithFiles(files).limit; }
 
 TEST(CgroupMemoryLimit, IsTheLowestOfTheGroupAndItsAncestors) {
   EXPECT_EQ(LimitWithFiles({{"proc/self/cgroup", "0::/a/b:c"},
@@ -40,8 +44,28 @@ TEST(CgroupMemoryLimit, FindsAContainersOwnGroupOfVersion1AtTheRoot) {
       2000U);
 }
 
+TEST(CgroupMemoryLimit, SeesAParentOfVersion1OutsideTheContainer) {
+  const CgroupMemory memory = WithFiles(
+      {{"proc/self/cgroup", "4:memory:/task/c"},
+       {"sys/fs/cgroup/memory/memory.limit_in_bytes", "9223372036854771712"},
+       {"sys/fs/cgroup/memory/memory.stat",
+        "cache 7\nhierarchical_memory_limit 1000\ntotal_rss 300"}});
+  EXPECT_EQ(memory.limit, 1000U);
+  EXPECT_EQ(memory.available, 700U);
+}
+
+TEST(CgroupMemoryLimit, LeavesTheLeastOfAnyAncestor) {
+  EXPECT_EQ(WithFiles({{"proc/self/cgroup", "0::/a/b:c"},
+                       {"sys/fs/cgroup/a/memory.max", "3000"},
+                       {"sys/fs/cgroup/a/memory.stat", "anon 2900\nfile 50"},
+                       {"sys/fs/cgroup/a/b:c/memory.max", "2000"}})
+                .available,
+            100U);
+}
+
 TEST(CgroupMemoryLimit, IsUnlimitedWithoutCgroups) {
   EXPECT_EQ(LimitWithFiles({}), UINT64_MAX);
+  EXPECT_EQ(WithFiles({}).available, UINT64_MAX);
 }
 
 }  // namespace
