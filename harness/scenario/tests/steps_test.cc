@@ -339,8 +339,7 @@ TEST(Scenario, ThePropertiesOfACounterexampleSeeAllNodes) {
       fewest = std::min(fewest, all.size());
       return std::ranges::count(all, true, &MemberStatus::up) >= 3;
     });
-    // With a node less, a single crash would do.
-    EXPECT_GE(cluster.Fuzz().trace_actions, 2);
+    EXPECT_EQ(cluster.Fuzz({.seed = 10}).trace_actions, 2);
     EXPECT_EQ(fewest, 4);
   }
 }
