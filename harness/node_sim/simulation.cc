@@ -84,7 +84,7 @@ SimulationResult ReplayTrace(const Workload& workload, const std::string& path,
   // A corrected state machine may lead to other fingerprints.
   trace->backend = *backend;
   const auto replay = [&] {
-    return TestRegression(*trace, 0, [] { return false; });
+    return TestRegression(*trace, {.other_seeds = options.other_seeds});
   };
   Regression regression = replay();
   // An earlier test may have started a thread that the state machine needs.
@@ -103,15 +103,12 @@ SimulationResult ReplayTrace(const Workload& workload, const std::string& path,
   SearchRecord record = RecordOf(*trace, regression, !options.fail_if_stale);
   record.coverage.Add({.undecided = result.undecided});
   trace->violation.reset();
-  if (regression.result.violation) {
-    Complete(*trace);
-    // A workload that is not deterministic may pass the second time.
-    trace->violation = regression.result.violation;
-  }
+  if (const auto& found = regression.result.violation)
+    *trace = TraceOf(*trace, {*found, regression.jitter_seed});
   if (const auto& error = (*backend)->error()) return WithError(result, *error);
   result.runs = 1;
   result.actions = trace->actions.size();
-  if (regression.is_stale()) {
+  if (regression.is_outdated()) {
     const uint64_t no_ops = regression.result.no_ops;
     result.stale_actions =
         no_ops - std::min(no_ops, regression.accepted_no_ops);

@@ -48,6 +48,9 @@ struct ReplayOptions {
   // A stale trace is an error, because it may pass even with its bug. See
   // SimulationResult::stale_actions, `stale_results` and `stale_requests`.
   bool fail_if_stale = true;
+  // A trace without a violation also runs with this many other seeds of the
+  // nodes, as under `replay --regression`.
+  uint64_t other_seeds = 100;
 };
 
 struct SimulationResult {

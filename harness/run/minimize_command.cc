@@ -154,7 +154,7 @@ int Run(Options& options) {
   const auto attached = options.subject.Attach(*trace, &interrupted);
   if (!attached) return Refuse(attached.error().Text());
   if (!trace->original.empty() &&
-      TestRegression(*trace, 0, [] { return false; }).of_original) {
+      TestRegression(*trace, {.other_seeds = 0}).of_original) {
     *trace = OriginalOf(*trace);
     fmt::print(stderr, "raftproof minimize: {}: {}", options.path,
                kOriginalFollows);

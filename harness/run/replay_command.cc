@@ -45,7 +45,8 @@ struct Options : InspectionOptions {
   bool ignore_fingerprints = false;
   bool regression = false;
   bool accept = false;
-  uint64_t other_seeds = 100;
+  RegressionOptions test;
+  std::string out;  // The folder for the traces of its findings.
   bool json = false;
   bool facts = false;
   std::string strip;  // Files to write.
@@ -102,6 +103,18 @@ void ShowChange(const Options& options, Trace trace,
       options.subject.CommandFor("replay", options.path));
 }
 
+nlohmann::json ViolationJson(const Trace& trace,
+                             const invariants::Violation& violation) {
+  nlohmann::json row = {{"invariant", violation.invariant},
+                        {"evidence", violation.evidence},
+                        {"signature", SignatureOf(violation)}};
+  if (trace.subject) {
+    row["level"] =
+        invariants::Name(invariants::ReportedLevel(violation.invariant));
+  }
+  return row;
+}
+
 // Nothing but the contradictions depends on why the trace was made.
 void ShowJson(const Trace& trace, const ReplayResult& result,
               const std::vector<std::string>& contradictions,
@@ -120,17 +133,10 @@ void ShowJson(const Trace& trace, const ReplayResult& result,
   report["differs_at"] = nullptr;
   if (result.differs_at != 0) report["differs_at"] = result.differs_at;
   report["violation"] = nullptr;
-  if (result.violation) {
-    report["violation"] = {{"invariant", result.violation->invariant},
-                           {"evidence", result.violation->evidence},
-                           {"signature", SignatureOf(*result.violation)}};
-  }
+  if (result.violation)
+    report["violation"] = ViolationJson(trace, *result.violation);
   if (result.began_at != 0) report["violation"]["began_at"] = result.began_at;
   if (trace.subject) report["subject"] = trace.subject->name;
-  if (trace.subject && result.violation) {
-    report["violation"]["level"] = invariants::Name(
-        invariants::ReportedLevel(result.violation->invariant));
-  }
   report["contradictions"] = contradictions;
   for (size_t i = 0; i < invariants::kMilestones; ++i) {
     const auto milestone = static_cast<invariants::Milestone>(i);
@@ -212,16 +218,37 @@ void SwitchToOriginal(const Options& options, Trace& trace,
   if (!options.json) fmt::print("{}", kOriginalFollows);
 }
 
+// With --out, writes the trace of each finding.
+raft::Result<nlohmann::json> FindingsJson(const Options& options,
+                                          const Trace& trace,
+                                          const Regression& regression) {
+  nlohmann::json rows = nlohmann::json::array();
+  for (const Regression::Finding& finding : regression.findings) {
+    nlohmann::json row = ViolationJson(trace, finding.violation);
+    row["own_seed"] = finding.jitter_seed == trace.setup.jitter_seed;
+    if (!options.out.empty()) {
+      const std::string path =
+          fmt::format("{}/{}-{}.textproto", options.out,
+                      finding.violation.invariant, finding.jitter_seed);
+      const auto written = WriteTrace(path, TraceOf(trace, finding));
+      if (!written) return std::unexpected(written.error());
+      row["trace"] = path;
+    }
+    rows.push_back(std::move(row));
+  }
+  return rows;
+}
+
 int RunRegression(const Options& options, Trace trace, nlohmann::json report) {
   using Verdict = Regression::Verdict;
   const std::optional<raft::Error>& error = trace.backend->error();
   Regression regression =
-      TestRegression(trace, options.other_seeds, [&] { return !error; });
+      TestRegression(trace, options.test);
   if (error) return Refuse(*error);
   if (regression.of_original) SwitchToOriginal(options, trace, report);
   const bool accepts =
       options.accept &&
-      Judge(RecordOf(trace, regression, /*tolerates_stale=*/true)).kind ==
+      Judge(RecordOf(trace, regression, /*tolerates_outdated=*/true)).kind ==
           SearchVerdict::Kind::kPassed;
   if (accepts) {
     auto written =
@@ -237,7 +264,12 @@ int RunRegression(const Options& options, Trace trace, nlohmann::json report) {
   }
   const SearchRecord record = RecordOf(trace, regression);
   const SearchVerdict verdict = Judge(record);
+  const auto findings = FindingsJson(options, trace, regression);
+  if (!findings) return Refuse(findings.error());
   if (options.json) {
+    report["result"] = ResultOf(trace, regression);
+    report["why_stale"] = WhyStale(trace, regression);
+    report["findings"] = *findings;
     report["regression"] = {{"verdict", NameOf(regression.verdict)},
                             {"seeds", regression.seeds},
                             {"jitter_seed", regression.jitter_seed},
@@ -249,12 +281,17 @@ int RunRegression(const Options& options, Trace trace, nlohmann::json report) {
   } else {
     fmt::print("{}{}", Describe(trace, regression),
                OmissionsText(verdict, TerminalWidth()));
+    for (const nlohmann::json& row : *findings) {
+      if (!row.contains("trace")) continue;
+      fmt::print("{}: {}\n", Printable(row.value("signature", "")),
+                 row.value("trace", ""));
+    }
     if (!regression.result.violation && verdict.exit_code != 0 &&
-        !regression.is_stale())
+        !regression.is_outdated())
       fmt::print("{}", VerdictLine(verdict));
     if (accepts) fmt::print("updated {}\n", options.path);
     if (options.accept && !accepts) fmt::print("the trace is not accepted\n");
-    if (regression.is_stale()) {
+    if (regression.is_outdated()) {
       fmt::print(
           "The bug may remain. If a search with `run` does not find it, "
           "use --accept.\n");
@@ -300,9 +337,9 @@ int Replay(Options& options) {
     return RunRegression(options, *trace, report);
   }
   if (!trace->original.empty()) {
-    const Regression both = TestRegression(*trace, 0, [] { return false; });
-    report["original_is_stale"] = both.of_original && both.is_stale();
-    if (both.of_original && !both.is_stale()) {
+    const Regression both = TestRegression(*trace, {.other_seeds = 0});
+    report["original_is_stale"] = both.of_original && both.is_outdated();
+    if (both.of_original && !both.is_outdated()) {
       SwitchToOriginal(options, *trace, report);
       recorded = *trace;
     }
@@ -321,6 +358,7 @@ int Replay(Options& options) {
   const auto contradictions = Contradictions(*trace, result);
   const bool is_unproven = report.value("original_is_stale", false);
   if (options.json) {
+    report["why_stale"] = WhyStale(*trace, RegressionOf(*trace, result));
     ShowJson(*trace, result, contradictions, report);
   } else {
     ShowText(*trace, result, contradictions);
@@ -344,10 +382,20 @@ void AddRegressionOptions(CLI::App& replay, Options& options) {
                       "as --regression; without a violation, store that count "
                       "and a state machine's results and requests in the trace");
   replay
-      .add_option("--other-seeds", options.other_seeds,
+      .add_option("--other-seeds", options.test.other_seeds,
                   "how many other seeds --regression tries")
       ->capture_default_str()
       ->check(CLI::Range(uint64_t{0}, uint64_t{1'000'000}))
+      ->needs(regression);
+  replay
+      .add_option("--signature", options.test.signature,
+                  "the violation that --regression looks for; by default any "
+                  "of the recorded invariant")
+      ->needs(regression);
+  replay
+      .add_option("--out", options.out,
+                  "a directory for the trace of each violation that "
+                  "--regression meets")
       ->needs(regression);
   for (const char* name :
        {"--verbose", "--step", "--fingerprints", "--log", "--break"}) {

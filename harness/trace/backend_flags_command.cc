@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
+#include <filesystem>
 #include <system_error>
 #include <utility>
 
@@ -73,6 +74,14 @@ void AdaptTo(const Backend::Info& info, SubjectSettings& settings) {
     }
     return unknown;
   });
+}
+
+std::string ArgumentsOf(const ChildOptions& child) {
+  const double timeout = child.reply_timeout_seconds;
+  return " --subject " + ShellWord(child.command) +
+         (timeout == ChildOptions().reply_timeout_seconds
+              ? ""
+              : fmt::format(" --reply-timeout {}", timeout));
 }
 
 }  // namespace
@@ -173,13 +182,21 @@ std::string BackendFlags::CommandFor(std::string_view subcommand,
                      ShellWord(path), AsArguments());
 }
 
+std::string BackendFlags::CommandElsewhere(std::string_view subcommand,
+                                           const std::string& path) const {
+  const std::filesystem::path here = std::filesystem::current_path();
+  const std::string program =
+      Called().contains('/') ? (here / Called()).lexically_normal().string()
+                             : std::string(Called());
+  // The adapter's command may have relative paths.
+  ChildOptions child = child_;
+  child.command = fmt::format("cd {}; {}", ShellWord(here.string()), command());
+  return fmt::format("{} {} {}{}", ShellWord(program), subcommand,
+                     ShellWord(path), given() ? ArgumentsOf(child) : "");
+}
+
 std::string BackendFlags::AsArguments() const {
-  if (!given()) return "";
-  const double timeout = child_.reply_timeout_seconds;
-  return " --subject " + ShellWord(child_.command) +
-         (timeout == ChildOptions().reply_timeout_seconds
-              ? ""
-              : fmt::format(" --reply-timeout {}", timeout));
+  return given() ? ArgumentsOf(child_) : "";
 }
 
 void BackendFlags::ApplyTo(SubjectSettings& settings) const {

@@ -34,6 +34,9 @@ class BackendFlags {
   // The shell command that calls `subcommand` on a trace.
   std::string CommandFor(std::string_view subcommand,
                          const std::string& path) const;
+  // The same for a shell in any directory, to which `path` is relative.
+  std::string CommandElsewhere(std::string_view subcommand,
+                               const std::string& path) const;
   bool given() const { return subject_ != nullptr && subject_->count() != 0; }
   // True if the command tests a user's Raft or state machine.
   bool tests_user_code() const { return given() || table_.standard == nullptr; }

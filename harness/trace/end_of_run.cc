@@ -166,6 +166,8 @@ std::optional<invariants::Violation> CheckHistory(World& world,
     const std::vector<uint32_t> hint = OrderOfTheLog(record, part.part);
     lin::CheckPart(history, model, budget, hint, part);
     if (part.finding.verdict == lin::Verdict::kUndecided)
+      lin::CheckPart(history, model, Enlarged(budget), hint, part);
+    if (part.finding.verdict == lin::Verdict::kUndecided)
       record.undecided = undecided + 1;
     if (part.finding.verdict != lin::Verdict::kNot) continue;
     const lin::History told = HistoryOf(record, /*named=*/true);

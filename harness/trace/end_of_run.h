@@ -17,8 +17,8 @@ lin::History HistoryOf(const Record& record, bool named);
 
 // Asks the nodes all that can be asked of them: what they throw falls. Checks
 // that the history of the run is linearizable: the order in which the log has
-// the commands is tried first. What the budget leaves undecided is
-// counted in the record. Last, calls CheckLeaders. To be asked once, after the
+// the commands is tried first. What the budget and its enlargement
+// leave undecided is counted in the record. Last, calls CheckLeaders. To be asked once, after the
 // last action and only if nothing fell.
 std::optional<invariants::Violation> CheckEndOfRun(
     World& world, const lin::Budget& budget = BudgetOfARun());

@@ -19,13 +19,25 @@ namespace {
 
 using Verdict = Regression::Verdict;
 
+bool IsSought(const Trace& trace, std::string_view signature,
+              const invariants::Violation& violation) {
+  if (!signature.empty()) return SignatureOf(violation) == signature;
+  return !trace.violation || trace.violation->invariant == violation.invariant;
+}
+
 // Keeps the replay if its violation matters more than the earlier ones.
-void AddReplay(const Trace& trace, ReplayResult result,
-               Regression& regression) {
+void AddReplay(const Trace& trace, std::string_view signature,
+               ReplayResult result, Regression& regression) {
   ++regression.seeds;
   if (!result.violation) return;
-  const bool same = !trace.violation ||
-                    trace.violation->invariant == result.violation->invariant;
+  const std::string found = SignatureOf(*result.violation);
+  if (std::ranges::any_of(regression.findings, [&found](const auto& earlier) {
+        return SignatureOf(earlier.violation) == found;
+      })) {
+    return;
+  }
+  regression.findings.push_back({*result.violation, trace.setup.jitter_seed});
+  const bool same = IsSought(trace, signature, *result.violation);
   if (!same && regression.verdict == Verdict::kOtherViolation) return;
   regression.verdict = same ? Verdict::kReproduced : Verdict::kOtherViolation;
   regression.result = std::move(result);
@@ -52,40 +64,50 @@ uint64_t CountOtherResults(const std::vector<uint32_t>& recorded,
 
 bool IsDecided(const Regression& regression) {
   // Each further hang would take the whole reply timeout.
-  const auto& violation = regression.result.violation;
   return regression.verdict == Verdict::kReproduced ||
-         (violation && violation->invariant == "no_hang");
+         std::ranges::any_of(regression.findings, [](const auto& finding) {
+           return finding.violation.invariant == "no_hang";
+         });
 }
 
-Regression TestOneRun(Trace trace, uint64_t other_seeds,
-                      const std::function<bool()>& proceed) {
-  trace.fingerprints.clear();
-  const uint64_t recorded = trace.setup.jitter_seed;
+// The test after the replay with the trace's own seed.
+Regression FirstReplay(const Trace& trace, std::string_view signature,
+                       ReplayResult replay) {
   Regression regression;
-  regression.jitter_seed = recorded;
+  regression.jitter_seed = trace.setup.jitter_seed;
   regression.accepted_no_ops = trace.accepted_no_ops.value_or(trace.no_ops);
-  regression.result = ReplayAndList(trace, regression.inapplicable);
-  AddReplay(trace, regression.result, regression);
-  for (uint64_t seed = 1;
-       regression.seeds <= other_seeds && !IsDecided(regression) && proceed();
-       ++seed) {
-    if (seed == recorded) continue;
-    trace.setup.jitter_seed = seed;
-    AddReplay(trace, Replay(trace), regression);
-  }
-  if (regression.verdict == Verdict::kPassed && LacksRecordedCheck(trace))
-    regression.verdict = Verdict::kUnchecked;
-  if (regression.verdict == Verdict::kPassed &&
-      regression.result.no_ops > regression.accepted_no_ops) {
-    regression.verdict = Verdict::kInapplicable;
-  }
+  regression.result = replay;
+  AddReplay(trace, signature, std::move(replay), regression);
   if (regression.result.violation) return regression;
   regression.other_results =
       CountOtherResults(trace.results, regression.result.results);
-  if (regression.verdict == Verdict::kPassed && regression.other_results != 0)
+  if (LacksRecordedCheck(trace)) {
+    regression.verdict = Verdict::kUnchecked;
+  } else if (regression.result.no_ops > regression.accepted_no_ops) {
+    regression.verdict = Verdict::kInapplicable;
+  } else if (regression.other_results != 0) {
     regression.verdict = Verdict::kOtherResults;
-  if (regression.verdict == Verdict::kPassed && regression.result.drawn != 0)
+  } else if (regression.result.drawn != 0) {
     regression.verdict = Verdict::kLacksRequests;
+  }
+  return regression;
+}
+
+Regression TestOneRun(Trace trace, const RegressionOptions& options) {
+  trace.fingerprints.clear();
+  const uint64_t recorded = trace.setup.jitter_seed;
+  std::vector<uint64_t> inapplicable;
+  Regression regression =
+      FirstReplay(trace, options.signature, ReplayAndList(trace, inapplicable));
+  regression.inapplicable = std::move(inapplicable);
+  const std::shared_ptr<Backend> backend = BackendOf(trace);
+  for (uint64_t seed = 1; regression.seeds <= options.other_seeds &&
+                          !IsDecided(regression) && !backend->error();
+       ++seed) {
+    if (seed == recorded) continue;
+    trace.setup.jitter_seed = seed;
+    AddReplay(trace, options.signature, Replay(trace), regression);
+  }
   return regression;
 }
 
@@ -108,16 +130,45 @@ std::vector<std::string> MissingInputsIn(std::string_view text,
 
 }  // namespace
 
-Regression TestRegression(const Trace& trace, uint64_t other_seeds,
-                          const std::function<bool()>& proceed) {
-  Regression own = TestOneRun(trace, other_seeds, proceed);
+Regression TestRegression(const Trace& trace,
+                          const RegressionOptions& options) {
+  Regression own = TestOneRun(trace, options);
   if (own.result.violation || trace.original.empty()) return own;
-  Regression original = TestOneRun(OriginalOf(trace), 0, proceed);
+  const Trace long_run = OriginalOf(trace);
+  Regression original =
+      TestOneRun(long_run, {.other_seeds = 0, .signature = options.signature});
   original.of_original = true;
-  const bool passes = own.verdict == Verdict::kPassed && !own.result.masked;
-  const bool decides = original.result.violation || original.result.masked ||
-                       (passes && original.verdict != Verdict::kPassed);
+  const bool decides =
+      original.result.violation || original.result.masked ||
+      (WhyStale(trace, own).empty() && !WhyStale(long_run, original).empty());
   return decides ? original : own;
+}
+
+Regression RegressionOf(const Trace& trace, ReplayResult replay) {
+  return FirstReplay(trace, "", std::move(replay));
+}
+
+std::string WhyStale(const Trace& trace, const Regression& regression) {
+  if (regression.result.violation) return "";
+  return Judge(RecordOf(trace, regression)).reason;
+}
+
+std::string_view ResultOf(const Trace& trace, const Regression& regression) {
+  if (regression.verdict == Verdict::kReproduced) return "same";
+  if (regression.verdict == Verdict::kOtherViolation) return "other";
+  return WhyStale(trace, regression).empty() ? "pass" : "stale";
+}
+
+Trace TraceOf(Trace trace, const Regression::Finding& finding) {
+  trace.setup.jitter_seed = finding.jitter_seed;
+  if (!trace.violation ||
+      trace.violation->invariant != finding.violation.invariant) {
+    trace.original.clear();
+  }
+  Complete(trace);
+  // Code that is not deterministic may pass the second time.
+  trace.violation = finding.violation;
+  return trace;
 }
 
 bool LacksRecordedCheck(const Trace& trace) {
@@ -129,7 +180,7 @@ bool LacksRecordedCheck(const Trace& trace) {
 }
 
 SearchRecord RecordOf(const Trace& trace, const Regression& regression,
-                      bool tolerates_stale) {
+                      bool tolerates_outdated) {
   const std::shared_ptr<Backend> backend = BackendOf(trace);
   const Cluster cluster = ClusterOf(trace);
   SearchRecord record = BeginRecord(*backend, cluster, {});
@@ -141,6 +192,8 @@ SearchRecord RecordOf(const Trace& trace, const Regression& regression,
     (trace.violation ? record.doubts : record.restrictions)
         .emplace_back("an ignored violation ended the checks early");
   }
+  if (regression.result.undecided)
+    record.doubts.emplace_back("the check of linearizability is undecided");
   if (std::ranges::count(backend->Unchecked(cluster.settings), recorded) != 0)
     record.ineffective[recorded] = "that invariant is switched off";
   switch (regression.verdict) {
@@ -153,15 +206,15 @@ SearchRecord RecordOf(const Trace& trace, const Regression& regression,
       record.doubts.emplace_back("another violation ends the replay first");
       break;
     case Verdict::kInapplicable:
-      (tolerates_stale ? record.restrictions : record.doubts)
+      (tolerates_outdated ? record.restrictions : record.doubts)
           .emplace_back("some actions of the trace do not apply");
       break;
     case Verdict::kOtherResults:
-      (tolerates_stale ? record.restrictions : record.doubts)
+      (tolerates_outdated ? record.restrictions : record.doubts)
           .emplace_back("some results differ from the recorded ones");
       break;
     case Verdict::kLacksRequests:
-      (tolerates_stale ? record.restrictions : record.doubts)
+      (tolerates_outdated ? record.restrictions : record.doubts)
           .emplace_back("the trace lacks the bytes of some requests");
       break;
     case Verdict::kUnchecked:

@@ -7,7 +7,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,8 +21,8 @@ namespace harness {
 struct Regression {
   enum class Verdict : uint8_t {
     kPassed,
-    kReproduced,      // The recorded invariant, or any if none is recorded.
-    kOtherViolation,  // Of another invariant.
+    kReproduced,      // See RegressionOptions::signature.
+    kOtherViolation,  // Only others occurred.
     kInapplicable,    // More actions than `accepted_no_ops` did not apply.
     kUnchecked,       // See LacksRecordedCheck.
     kOtherResults,    // A state machine's results are not the recorded ones.
@@ -39,28 +38,52 @@ struct Regression {
   // The actions that did not apply with the recorded seed, numbered from 1.
   std::vector<uint64_t> inapplicable;
   uint64_t other_results = 0;  // The recorded ones that differ or are missing.
+  // The first replay of each signature that occurred.
+  struct Finding {
+    invariants::Violation violation;
+    uint64_t jitter_seed = 0;
+  };
+  std::vector<Finding> findings;
 
   // The trace is a stand-in that has no violation, and its original does not
   // pass. All other fields are those of the original.
   bool of_original = false;
 
-  bool is_stale() const {
+  // True if AcceptReplay would remove the reason why the trace is stale.
+  bool is_outdated() const {
     return verdict == Verdict::kInapplicable ||
            verdict == Verdict::kOtherResults ||
            verdict == Verdict::kLacksRequests;
   }
 };
 
-// Replays `trace` without its fingerprints: with its own seed, and then with
-// up to `other_seeds` others, as long as `proceed` returns true. The original
-// of a stand-in follows, with its own seed.
-Regression TestRegression(const Trace& trace, uint64_t other_seeds,
-                          const std::function<bool()>& proceed);
+struct RegressionOptions {
+  uint64_t other_seeds = 100;
+  // The violation to reproduce. Empty: any of the recorded invariant, or any at
+  // all if the trace records none.
+  std::string signature = {};
+};
 
-// The record of that test. A stale trace makes it inconclusive, or with
-// `tolerates_stale` is an omission.
+// Replays `trace` without its fingerprints: with its own seed, and then with
+// the others until the violation is reproduced or the backend has an error. The
+// original of a stand-in follows, with its own seed.
+Regression TestRegression(const Trace& trace, const RegressionOptions& options);
+// The same test, of one replay that has taken place.
+Regression RegressionOf(const Trace& trace, ReplayResult replay);
+
+// Why a test without a violation does not show that the bug is gone. Empty if
+// it does show that, or has a violation. With `of_original`, `trace` is the
+// original, as for all functions below.
+std::string WhyStale(const Trace& trace, const Regression& regression);
+// The one result of a replay: `same`, `other`, `pass` or `stale`.
+std::string_view ResultOf(const Trace& trace, const Regression& regression);
+// The trace that shows the finding with its own seed.
+Trace TraceOf(Trace trace, const Regression::Finding& finding);
+
+// The record of that test. A stale trace makes it inconclusive. With
+// `tolerates_outdated`, an outdated one is only an omission.
 SearchRecord RecordOf(const Trace& trace, const Regression& regression,
-                      bool tolerates_stale = false);
+                      bool tolerates_outdated = false);
 // True if the backend does not have the check that the trace has violated.
 bool LacksRecordedCheck(const Trace& trace);
 
@@ -73,8 +96,7 @@ inline constexpr std::string_view kOriginalFollows =
     "the result of that original\n";
 // A line about ReplayResult::drawn, or nothing.
 std::string DescribeDrawn(const ReplayResult& replay);
-// Lines that give the reason for the verdict. With `of_original`, `trace` is
-// the original.
+// Lines that give the reason for the verdict.
 std::string Describe(const Trace& trace, const Regression& regression);
 
 // Records the no-ops, the results and the drawn requests of `replay` in the

@@ -59,6 +59,7 @@ ReplayResult Run(const Trace& trace,
         std::ranges::lower_bound(counts, began) - counts.begin() + 1;
   }
   result.masked = world.filter.ended() || world.filter.following();
+  result.undecided = world.record.undecided != 0;
   result.no_ops = world.record.no_ops;
   result.milestones = world.record.milestones;
   result.inputs = InputsOf(world);

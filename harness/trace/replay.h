@@ -23,7 +23,8 @@ struct ReplayResult {
   uint64_t differs_at = 0;
   uint64_t began_at = 0;  // The action that began the call at fault; 0: none.
   uint64_t no_ops = 0;
-  bool masked = false;  // An ignored violation ended the checks early.
+  bool masked = false;     // An ignored violation ended the checks early.
+  bool undecided = false;  // The linearizability of its history is.
   invariants::Milestones milestones;
   std::vector<std::string> inputs;  // See Host::Inputs.
   // The requests of a user's generator that the trace lacks, so that they were

@@ -52,6 +52,15 @@ std::string NameOf(const std::string& path) {
   return std::filesystem::path(path).filename().string();
 }
 
+// A trace below the page's folder travels with it.
+std::string PathFromPage(const std::string& trace, const std::string& page) {
+  namespace fs = std::filesystem;
+  const fs::path whole = (fs::current_path() / trace).lexically_normal();
+  const std::string relative = whole.lexically_relative(
+      (fs::current_path() / page).lexically_normal().parent_path());
+  return relative.starts_with("../") ? whole.string() : relative;
+}
+
 raft::Result<Frames> FramesOfTrace(const std::string& text,
                                    const std::string& path, Options& options) {
   BackendFlags& flags = options.subject;
@@ -63,7 +72,9 @@ raft::Result<Frames> FramesOfTrace(const std::string& text,
   Frames frames = FramesOf(*trace, NameOf(path));
   if (const auto& error = trace->backend->error())
     return std::unexpected(*error);
-  frames.replay = flags.CommandFor("replay", path) + " --verbose";
+  frames.replay =
+      flags.CommandElsewhere("replay", PathFromPage(path, options.html)) +
+      " --verbose";
   if (!options.test) return frames;
   if (frames.steps.empty()) {
     return raft::Fail(raft::ErrorCode::kBadConfig,

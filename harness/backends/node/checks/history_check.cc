@@ -49,7 +49,7 @@ bool CheckHistory(RunState& run, uint64_t& checked) {
   RAFT_CHECK(wrong.empty(), "the workload's history does not fit its model: {}",
              wrong);
   if (!history.operations.empty()) ++checked;
-  const lin::Report report = lin::Check(history, model, BudgetOfARun());
+  const lin::Report report = CheckHistoryOfARun(history, model);
   if (const lin::PartReport* const part = report.First(lin::Verdict::kNot)) {
     run.events.Violate("linearizability", "node.model", "{}",
                        lin::InOneLine(history, model, *part));

@@ -138,7 +138,7 @@ bool HttpHistory::Check(uint64_t& checked) {
   }
   if (!history.operations.empty()) ++checked;
   const lin::Model& model = *lin::FindModel("kv");
-  const lin::Report report = lin::Check(history, model, BudgetOfARun());
+  const lin::Report report = CheckHistoryOfARun(history, model);
   if (const lin::PartReport* const part = report.First(lin::Verdict::kNot)) {
     const auto violate = [&] {
       run_.events.Violate("linearizability", "http", "{}",
