@@ -19,6 +19,7 @@ import types
 import unittest
 
 from harness.campaign.engines import strategies
+from harness.support.ran import Ran
 
 PROGRAM = pathlib.Path(sys.argv[1]).absolute()
 SANITIZED = re.search(rb"__[at]san_init", PROGRAM.read_bytes()) is not None
@@ -204,9 +205,7 @@ class CrashTest(unittest.TestCase):
             engine = strategies.Strategy("mixed", program, options)
             budget = types.SimpleNamespace(seeds=[1, 10**6], actions=0, seconds=100, until_violation=False)
             done = self.shell(shlex.join(engine.command(budget, self.folder)))
-            (self.folder / "said").write_text(done.stdout)
-            (self.folder / "errors").write_text(done.stderr)
-            (death,) = engine.outcome(budget, self.folder, done.returncode).falls
+            (death,) = engine.outcome(budget, self.folder, Ran([], done.stdout, done.stderr, done.returncode)).falls
             self.assertIn(f" --seed {death.seed} --runs 1", death.command)
             again = self.raftproof(death.command.removeprefix("ci/raftproof "))
             self.assertEqual(again.returncode, -signal.SIGABRT)

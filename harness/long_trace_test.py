@@ -7,9 +7,11 @@ import subprocess
 import tempfile
 import unittest
 
-from harness.campaign import finish, fixes
+from harness.campaign import finish, trace_set
 from harness.campaign.program import Program
+from harness.campaign.replays import replay
 from harness.campaign.store import Store
+from harness.campaign.tests import stored
 
 RAFTPROOF = pathlib.Path("harness/raftproof").absolute()
 NODE_MUTANT = pathlib.Path("harness/planted_node_raftproof").absolute()
@@ -128,19 +130,19 @@ class StandInTest(Case):
         wipe = "  actions { verb: WIPE node: "
         self.short.write_text(self.short.read_text().replace(wipe + "2", wipe + "3"))
         self.assertTrue(self.report(3, "replay", self.short)["original_is_stale"])
-        self.assertIs(fixes.replay(Program(RAFTPROOF), self.short, SIGNATURE), fixes.Status.INAPPLICABLE)
+        self.assertEqual(replay(Program(RAFTPROOF), self.short, SIGNATURE, self.work, other_seeds=False).result, "stale")
         self.output(3, "replay", self.short, "--regression")
         self.output(0, "replay", self.short, "--accept")
         self.output(0, "replay", self.short, "--regression")
 
     def test_a_campaign_keeps_the_original_in_its_shortest_trace(self):
         store, program = Store(self.work / "store"), Program(RAFTPROOF)
-        store.add_exhibit("lost", self.long.read_bytes(), ".textproto")
-        finish.shorten(store, program, "lost", {"kind": "schedule"})
-        self.short.write_text(store.exhibits("lost")[0].read_text())
+        name = stored.add(store, SIGNATURE, self.long.read_bytes())
+        finish.shorten(store, program, trace_set.shown(store, name))
+        self.short.write_text(stored.files(store, name)[0].read_text())
         self.assertLessEqual(program.recorded(self.short)["actions"], 50)
         self.fix_the_short_run()
-        self.assertIs(fixes.replay(program, self.short, SIGNATURE), fixes.Status.FAILS)
+        self.assertEqual(replay(program, self.short, SIGNATURE, self.work).result, "same")
 
     def test_a_malformed_original_is_refused(self):
         for original, why in ("", "unknown trace format"), ("format: 1 original {}", "of its own"), (

@@ -1,11 +1,10 @@
-"""Every form of evidence has one key, and no key of a release changes."""
+"""Every form of evidence has one key, which a rewording does not change."""
 
 import collections
 import re
 import unittest
 
 from ci.checks import message_table
-from harness.campaign.keys import forms_030, messages_030
 from harness.support.paths import ROOT
 
 TABLE = message_table.parse((ROOT / message_table.TABLE).read_text())
@@ -63,11 +62,6 @@ class InvariantKeys(unittest.TestCase):
         for name in set(names) - {"linearizability"}:
             self.assertEqual(repeated(keys_in(name)), [], name)
 
-    def test_the_keys_of_030_still_exist(self):
-        for name, forms in forms_030.FORMS.items():
-            parts = {part for key in forms.values() for part in key.split(".")}
-            self.assertLessEqual(parts - {"@"}, set(keys_in(name)), name)
-
 
 class MessageKeys(unittest.TestCase):
     def test_the_table_matches_the_sources(self):
@@ -89,9 +83,6 @@ class MessageKeys(unittest.TestCase):
             if text
         }
         self.assertEqual(repeated(form for form, _ in pairs), [])
-
-    def test_the_keys_of_030_still_exist(self):
-        self.assertLessEqual(set(messages_030.MESSAGES), set(KEYS))
 
 
 class Update(unittest.TestCase):

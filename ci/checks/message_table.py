@@ -19,7 +19,7 @@ import sys
 from collections.abc import Iterator
 
 from ci.checks.layers_test import HOUSES, INCLUDE
-from harness.campaign.keys import messages
+from harness.campaign.engines import message_keys
 from harness.support.paths import ROOT
 
 TABLE = "invariants/keys/message_keys.inc"
@@ -73,7 +73,7 @@ def literals_in(source: str) -> Iterator[tuple[str, list[str]]]:
 
 def form_of(literal: str) -> Form:
     """Messages of the same form cannot be told apart, and share a key."""
-    return messages.parts_of(messages.unescaped(literal))
+    return message_keys.parts_of(message_keys.unescaped(literal))
 
 
 def messages_in(path: str, source: str) -> Iterator[str]:
@@ -81,7 +81,7 @@ def messages_in(path: str, source: str) -> Iterator[str]:
         if any(map(NOT_QUOTED.search, calls)) or " " not in literal:
             continue
         # Protocol data, and the line in which a fuzz target prints a message.
-        if "\\" in messages.unescaped(literal) or "_fuzz: " in literal:
+        if "\\" in message_keys.unescaped(literal) or "_fuzz: " in literal:
             continue
         words = len(re.findall(r"[A-Za-z]{2,}|I/O", " ".join(form_of(literal))))
         if PANICS.intersection(calls):
@@ -128,7 +128,7 @@ def parse(text: str) -> Table:
     for line in text.removeprefix(HEADER).splitlines():
         if line.startswith("// "):
             rows = table.setdefault(line[3:], [])
-        elif found := messages.ROW.fullmatch(line):
+        elif found := message_keys.ROW.fullmatch(line):
             rows.append((found[1], found[2]))
         elif line:  # Skipping it would give its message another key.
             sys.exit(f'{TABLE}: expected {{"KEY", "TEXT"}}, not: {line}')

@@ -45,7 +45,7 @@ THREADED = ("//raft/base:payload_test", "//raft/durable/wal:log_test",
             "//harness/explore:part_table_test",
             "//harness/explore:state_set_test", "//harness/lin:in_order_test")
 STATISTICS = ("//harness/backends/server:failover_test", "//harness/campaign:guided_test",
-              "//harness/campaign:plan_property_test",
+              "//harness/campaign:verdict_property_test",
               "//harness:server_test", "//invariants/linearizability:shrink_test",
               "//harness/wal:recovery_property_test", "//harness/conformance:log_store_test",
               "//harness:raftproof_test", "//ci/refreshing:common_goals_test",

@@ -12,7 +12,7 @@ import subprocess
 import sys
 
 from ci.checks.subject_traces import CORPUS, read_index
-from harness.campaign import finish
+from harness.campaign import finish, trace_set
 from harness.campaign.engines.subjects import invariant_of
 from harness.campaign.store import Store
 from harness.support import units
@@ -34,7 +34,7 @@ def failure_of(name: str, options: list[str]) -> str | None:
     if any(engine["died"] for run in results.runs().values()
            for engine in run["engines"].values()):
         return "an engine failed"
-    found = {invariant_of(row["signature"]) for row in results.falls().values()}
+    found = {invariant_of(row["signature"]) for row in trace_set.violations(results).values()}
     if not (CORPUS / name).is_dir():
         return f"violated {', '.join(sorted(found))}" if found else None
     stored = {row.invariant for row in read_index(CORPUS / name)}

@@ -1,6 +1,6 @@
-"""What ci/campaign is made of. Start at store.py, then campaign.py.
+"""What ci/campaign is made of. Start at trace_set.py, then commands/batch.py.
 
-Everything that a campaign learns is a record with a join: of two versions it
-makes the one that knows what both do, in whatever order and however often they
-meet. So stores of many machines become one without locks between them.
+A store is a set of traces. A campaign replays them on its own program, searches,
+and judges only what it saw itself. Everything in a store merges by union, so
+stores of many machines become one without locks between them.
 """

@@ -25,7 +25,7 @@ Modes (each has its own --help):
     prune     minimize the fuzz corpus and delete old campaign records
     merge     add other stores to this one
     report    write the report as HTML, Markdown, JSON, JUnit XML and SARIF
-    trace     replay, minimize or bisect a violation, or make it a test
+    trace     replay, minimize, bisect, acknowledge or retire a violation
 
 These need a checkout of the source code: coverage, canary, fuzz targets and
 trace --promote."""
@@ -46,7 +46,7 @@ def main():
             try:
                 built = (words[words.index("--program") + 1]
                          if "--program" in words[:-1] else built_program())
-                return Program(built).run("run", *asked).returncode
+                return Program(built).run("run", *asked, shown=("stdout", "stderr")).code
             except (Refused, OSError) as refused:
                 print(f"{called.CAMPAIGN}: {refused}", file=sys.stderr)
                 return 2

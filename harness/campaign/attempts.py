@@ -5,6 +5,8 @@ import os
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from harness.campaign.settings import options_in
+
 Record = Mapping[str, Any]
 # The same for all jobs of a run: GitHub, GitLab, Buildkite, CircleCI and Jenkins.
 CI_VARIABLES = ("GITHUB_RUN_ID", "CI_PIPELINE_ID", "BUILDKITE_BUILD_ID",
@@ -30,28 +32,18 @@ def plan_of(run: Record) -> tuple[int, int, str]:
     return run["start"], run["shard"][1], run["ci_run"]
 
 
-def options_of(run: Record) -> list[tuple[str, ...]]:
-    """Each option of its command line, with its values."""
-    options: list[tuple[str, ...]] = []
-    for word in run["options"]:
-        if word.startswith("--") or not options:
-            options.append(tuple(word.split("=", 1)))
-        else:
-            options[-1] += (word,)
-    return options
-
-
 def search_of(run: Record) -> tuple[object, ...]:
     """What it searched, however long. Each machine has its own path of a sharded program."""
-    skipped = INCIDENTAL | LIMITS | ({"--program"} if run["shard"][1] > 1 else set())
-    return run["mode"], *sorted(one for one in options_of(run) if one[0] not in skipped)
+    return run["mode"], *sorted(
+        (one[0], os.path.basename(one[-1])) if one[0] == "--program" and run["shard"][1] > 1 else one
+        for one in options_in(run["options"]) if one[0] not in INCIDENTAL | LIMITS)
 
 
 def job_of(run: Record) -> tuple[object, ...]:
     """Equal for all attempts of one shard. Without --seed, each draws its own."""
     if not run["ci_run"]:
         return run["shard"][0], plan_of(run)
-    options = options_of(run)
+    options = options_in(run["options"])
     if run["shard"][1] > 1 or any(one[0] == "--seed" for one in options):
         return run["shard"][0], plan_of(run), search_of(run)
     return run["ci_run"], search_of(run), *sorted(one for one in options if one[0] in LIMITS)
@@ -77,10 +69,8 @@ def last_of_each_shard(attempts: Iterable[Record]) -> list[Record]:
     return [chain[-1] for chain in by_last_attempt(attempts)]
 
 
-def belong_together(a: Record, b: Record) -> bool:
-    if plan_of(a) != plan_of(b):
-        return False
-    # Machines may each have built the commit. Edited sources have none.
+def has_same_code(a: Record, b: Record) -> bool:
+    """Machines may each have built the commit. Edited sources have none."""
     commit = a["build"]["commit"]
     return program_of(a) == program_of(b) or (
         bool(commit) and not commit.endswith("-dirty") and commit == b["build"]["commit"])
@@ -89,15 +79,11 @@ def belong_together(a: Record, b: Record) -> bool:
 def campaigns_of(last: Iterable[Record]) -> list[list[Record]]:
     """Groups the last attempts. The shards of a campaign may have different options,
     but a number that occurs twice shows that those belong to different campaigns."""
-    plans: dict[object, list[list[Record]]] = collections.defaultdict(list)
+    plans: dict[object, list[Record]] = collections.defaultdict(list)
     for run in last:
-        groups = plans[plan_of(run)]
-        if group := next((one for one in groups if belong_together(one[0], run)), None):
-            group.append(run)
-        else:
-            groups.append([run])
+        plans[plan_of(run)].append(run)
     campaigns: list[list[Record]] = []
-    for group in (group for groups in plans.values() for group in groups):
+    for group in plans.values():
         is_one = len({run["shard"][0] for run in group}) == len(group)
         parts = collections.defaultdict(list)
         for run in group:
@@ -115,7 +101,9 @@ def to_report(stored: Iterable[Record]) -> list[Record]:
     for name in ci_run(), ordered[-1]["ci_run"]:
         if name and (together := [run for run in ordered if run["ci_run"] == name]):
             return together
-    together = [run for run in ordered if belong_together(run, ordered[-1])]
-    # An attempt with another program says nothing about the code of a shard's last one.
-    programs = {run["shard"][0]: program_of(run) for run in together}
-    return [run for run in together if program_of(run) == programs[run["shard"][0]]]
+    if (last := ordered[-1])["shard"][1] == 1:
+        return [last]
+    together = [run for run in ordered if plan_of(run) == plan_of(last) and has_same_code(run, last)]
+    # An attempt with another build says nothing about the code of a shard's last one.
+    builds = {run["shard"][0]: run["build"]["sum"] for run in together}
+    return [run for run in together if run["build"]["sum"] == builds[run["shard"][0]]]

@@ -12,9 +12,14 @@ CAMPAIGN = installation.command("campaign")
 CHAOS = installation.command("chaos")
 
 
-def from_here(command: str) -> str:
-    """Makes a command for the checkout's root work in the current folder."""
-    if pathlib.Path.cwd() == ROOT or not installation.HAS_CHECKOUT:
+def anywhere(command: str) -> str:
+    """Makes a command for the checkout's root work in any folder."""
+    if not installation.HAS_CHECKOUT:
         return command
     return re.sub(r"^ci/\w+|(?<= explore )corpus/models/\S+",
                   lambda found: shlex.quote(str(ROOT / found[0])), command)
+
+
+def from_here(command: str) -> str:
+    """The same for the current folder."""
+    return command if pathlib.Path.cwd() == ROOT else anywhere(command)

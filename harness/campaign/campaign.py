@@ -16,11 +16,13 @@ import secrets
 import shutil
 import time
 
-from harness.campaign import (acknowledged, attempts, coarse_keys, crashes, falls,
-                              finish, records, runs, seeds, sightings)
+from harness.campaign import (attempts, crashes, falls, finish, records, runs,
+                              seeds, sightings, trace_set)
 from harness.campaign.engines.engine import Budget
 from harness.campaign.engines.strategies import CALLS
+from harness.campaign.findings import Findings
 from harness.campaign.minimizer import Minimizer
+from harness.campaign.settings import settings_in
 from harness.campaign.shares import Shares, weights_of
 from harness.campaign.signals import on_signals, waiting_for_children
 from harness.campaign.slices import Slice
@@ -46,7 +48,7 @@ class Plan:
     offered: tuple = ()  # All engines that could have run, for the record.
     has_more_engines: bool = False  # Whether `--engines all` would add any.
     settings: tuple = ()  # Of --set, which the fuzz targets do not take.
-    acknowledged: tuple = ()  # Names of violations.
+    replayers: tuple = ()  # See scope.py.
     invariants: tuple = ()  # Each with the backends that check it.
     minimizes: bool = False   # New violations, while it runs.
 
@@ -56,9 +58,7 @@ class Campaign:
 
     def __init__(self, store, plan, engines, build, watch):
         self.store, self.plan, self.watch = store, plan, watch
-        self.engines = {engine.name: engine for engine in engines}
-        named = plan.start is not None
-        if not named:
+        if plan.start is None:
             plan.start = seeds.fresh_start()
         self.name = (time.strftime("%Y%m%dT%H%M%S", time.gmtime()) +
                      f"-{secrets.token_hex(4)}")
@@ -74,26 +74,45 @@ class Campaign:
                   machine=platform.node(), cores=os.cpu_count(),
                   jobs=plan.jobs, build=build, options=list(plan.options),
                   offered=list(plan.offered), ci_run=attempts.ci_run(),
-                  until_violation=plan.until_violation,
-                  acknowledged=list(plan.acknowledged), invariants=dict(plan.invariants))
+                  replayers=list(plan.replayers), states={}, failing=[],
+                  invariants=dict(plan.invariants))
         # A report must see a campaign that is killed before its first results.
         store.add_run(self.record())
         self.known = store.seen()
-        self.shares = Shares(weights_of(engines), plan.seconds * plan.jobs)
-        used = [interval for run in store.runs().values()
-                for interval in run["seeds"]]
-        self.blocks = seeds.Blocks(store.path / "work/seeds" if named else None,
-                                   plan.start, plan.shard[0], used)
+        self.findings = Findings(store, build, self.note_violation)
         self.next_seed = {}  # Of each slot: the next one, and its block's end.
         self.slices = {}     # By their slots.
-        self.done = {"runs": 0, "actions": 0}
-        self.actions_on = collections.Counter()  # By backend.
-        self.fallen = {}     # What fell here, by name: how often.
+        self.took = {}       # By violation and engine: the work until its first find.
+        self.sought = ()     # The violations of a search that is to retire them.
+        self.fallen = {}     # What its searches found, by name: how often.
         self.to_minimize = []  # Names of violations, each with its program.
         self.went_outside = False  # Whether a run left the fault model.
         self.stopped = None  # By which signal, or why.
         self.failed = {}     # Engines that died, and a store that was full.
-        self.began = self.saved = time.monotonic()
+        self.saved = time.monotonic()
+        self.use(plan, engines)
+
+    def use(self, plan, engines):
+        """Begins a search with these limits."""
+        self.plan, self.engines = plan, {engine.name: engine for engine in engines}
+        self.shares = Shares(weights_of(engines), plan.seconds * plan.jobs)
+        self.done = {"runs": 0, "actions": 0}
+        self.work_of, self.runs_by = collections.Counter(), collections.Counter()  # By engine.
+        self.outcomes = []   # Of the slices of a search that is to retire traces.
+        self.began = time.monotonic()
+
+    def search_for(self, names, engine, actions, seconds):
+        """Searches for these violations before or after the requested search.
+        Returns the number of seeds and the outcome of each slice."""
+        plan, engines = self.plan, self.engines
+        self.use(dataclasses.replace(plan, seconds=seconds, runs=0, actions=actions), [engine])
+        self.sought = names
+        try:
+            self.run()
+            return self.outcomes
+        finally:
+            self.sought = ()
+            self.use(plan, engines.values())
 
     @staticmethod
     def now():
@@ -104,6 +123,12 @@ class Campaign:
         self.journal.add(line)
         self.lines.append(line)
         return line
+
+    def note_violation(self, name):
+        """A kill must not take it from the campaign's record."""
+        self.note("violation", name=name, state=self.findings.states[name],
+                  fails=name in self.findings.failing)
+        self.store.add_run(self.record())
 
     def elapsed(self):
         return time.monotonic() - self.began
@@ -117,13 +142,16 @@ class Campaign:
     def is_done(self, engine):
         return engine.is_done() or 0 < engine.runs_max <= self.runs_of(engine)
 
+    def must_end(self):
+        return self.stopped is not None or bool(self.plan.until_violation and self.findings.failing)
+
     def is_over(self):
         plan = self.plan
-        return (self.stopped is not None or self.left() <= 0.2 or
+        return (self.must_end() or self.left() <= 0.2 or
                 all(map(self.is_done, self.engines.values())) or
                 (plan.runs and self.done["runs"] >= plan.runs) or
                 (plan.actions and self.done["actions"] >= plan.actions) or
-                (plan.until_violation and self.fallen))
+                (self.sought and self.findings.states.keys() >= set(self.sought)))
 
     def runs_left(self):
         """Those that nobody has claimed."""
@@ -153,7 +181,7 @@ class Campaign:
         """Seeds for a slice: those after the last one of its slot."""
         first, end = self.next_seed.get(slot, (0, 0))
         if end - first < seeds.CLAIM:
-            first = self.blocks.take()
+            first = seeds.take_block(self.store, self.plan.start, self.plan.shard[0])
             end = first + seeds.BLOCK
         self.next_seed[slot] = first, end
         count = engine.runs_max - self.runs_of(engine) if engine.runs_max else seeds.CLAIM
@@ -181,8 +209,8 @@ class Campaign:
         """Returns whether a violation was waiting for it."""
         while self.to_minimize:
             name, program = self.to_minimize.pop(0)
-            if not finish.has_story(self.store, name):
-                minimizer = Minimizer(self.store, program, name)
+            if finish.needs_story(trace := self.findings.shown(name)):
+                minimizer = Minimizer(self.findings, program, trace)
                 self.slices[slot] = Slice(minimizer, minimizer.budget(), self.work / f"slot-{slot}")
                 return True
         return False
@@ -191,8 +219,8 @@ class Campaign:
         """Its time does not count against that of the search."""
         ended = self.slices.pop(slot)
         self.began += ended.seconds() / self.plan.jobs
-        if (actions := ended.engine.keep(ended.folder)) is not None:
-            self.watch.minimized(self.store, ended.engine.violation, actions)
+        if (actions := ended.engine.keep(ended)) is not None:
+            self.watch.minimized(self.store, ended.engine.trace, actions)
         shutil.rmtree(ended.folder, ignore_errors=True)
 
     def start_slice(self, slot):
@@ -206,30 +234,38 @@ class Campaign:
         actions = self.plan.actions and self.part_of(
             engine, self.plan.actions, self.plan.actions - self.done["actions"])
         budget = Budget(lengths[engine.name], self.claim(engine, slot), actions,
-                        until_violation=not self.fallen)
+                        not self.fallen, sorted(self.findings.signatures))
         self.slices[slot] = Slice(engine, budget, self.work / f"slot-{slot}")
 
     def account(self, engine, used, seconds, outcome, cut_short=False):
         """Records what an engine did with the seeds `used`. Returns its violations' names."""
+        names = [self.keep(engine, fell, outcome) for fell in outcome.falls]
+        times = {name: fell.times for name, fell in zip(names, outcome.falls)}
+        self.work_of[engine.name] += outcome.work
+        self.runs_by[engine.name] += outcome.runs
+        if self.sought:
+            self.note("retiring", seeds=used, times=times)
+            self.outcomes.append((used[1] - used[0], outcome))
+            return names
         seen, new = sightings.changes(self.known, outcome.seen)
         self.known = sightings.join(self.known, seen)
-        names = self.keep_falls(engine, outcome.falls, outcome.actions)
-        self.actions_on[engine.backend] += outcome.actions
         if what := "a fuzz target" if engine.target else engine.programs and "a property":
             outcome.ineffective = dict.fromkeys(self.plan.settings, f"{what} draws its own settings")
         outside = outcome.outside or not all(one.inside_atlas for one in outcome.falls)
         self.went_outside |= outside
-        runs_ended = collections.Counter()
+        runs_ended, calls_ended = collections.Counter(), collections.Counter()
         for name, violation in zip(names, outcome.falls):
             if violation.kind == "schedule":
                 runs_ended[name] += violation.times - violation.in_calls
+                calls_ended[name] += violation.in_calls
         line = self.note(
             "slice", engine=engine.name, seeds=used,
             seconds=round(seconds, 3), runs=outcome.runs,
             actions=outcome.actions, new=new + outcome.new,
             replays=outcome.replays, edges=outcome.edges,
             known=[len(self.known)], looked=outcome.looked,
-            seen=seen, fell=names,
+            seen=seen, fell=names, times=times,
+            of_calls={"runs": (used[1] - used[0]) * bool(outcome.calls), "ended": calls_ended},
             milestones=outcome.milestones, could=outcome.could,
             backend=outcome.backend or engine.backend, ignored=list(outcome.ignored),
             missing_inputs=outcome.missing_inputs,
@@ -261,7 +297,8 @@ class Campaign:
         # The limits apply to clusters, unless the campaign has none.
         has_clusters = set(self.engines) != {CALLS}
         self.done["runs"] += outcome.runs if has_clusters else end - first
-        self.done["actions"] += outcome.actions if has_clusters else outcome.actions_of_calls
+        self.done["actions"] += (outcome.work if self.sought else
+                                 outcome.actions if has_clusters else outcome.actions_of_calls)
         if outcome.died:
             self.failed.setdefault(
                 names[0] if names and outcome.falls[0].kind != "schedule" else ended.engine.name,
@@ -271,48 +308,28 @@ class Campaign:
 
     def isolate(self, ended, command):
         """After a crash that repeats, all engines isolate their runs."""
-        outcome = crashes.repeat_isolated(ended.engine.program, ended.budget,
-                                          ended.folder, command)
+        outcome = crashes.repeat_isolated(ended, command)
         for engine in self.engines.values():
             if outcome and engine.can_isolate and "--isolate" not in engine.options:
                 engine.options = [*engine.options, "--isolate"]
         return outcome
 
-    def keep_falls(self, engine, fallen, actions=0):
-        """Returns their names."""
-        names = []
-        for fell in fallen:
-            if fell.kind == "schedule" and engine.program and engine.program.tests_user_code:
-                fell.signature = coarse_keys.signature_in(self.store, fell.signature, fell.evidence)
-            record = falls.fall(fell.signature, kind=fell.kind,
-                                inside_atlas=fell.inside_atlas,
-                                black_box=fell.black_box)
-            name = falls.name_of(fell.signature)
-            # A fuzzer's schedules are replayed by raftproof.
-            is_own = fell.kind != "schedule" or not engine.target
-            build = (is_own and engine.build) or self.build
-            times = self.fallen.get(name, 0) + fell.times
-            record["sightings"][self.name] = falls.sighting(
-                self.now(), engine.name, fell.seed, build, fell.command,
-                fell.evidence, times)
-            # The other cores have searched for about as long.
-            record["sightings"][self.name]["took"] = (
-                self.actions_on[engine.backend] + self.plan.jobs * (fell.took or actions))
-            if not fell.replays:
-                record = falls.replayed(record, build, self.now(), False)
-            if fell.exhibit:
-                self.store.add_exhibit(name, fell.exhibit.read_bytes(),
-                                       fell.exhibit.suffix, fell.story)
-            record = self.store.add_fall(record)
-            if name not in self.fallen:
-                self.watch.fell(name, record, falls.state(record, [self.name]))
-                if (self.plan.minimizes and fell.kind == "schedule" and engine.program
-                        and len(self.fallen) < finish.SHORTENED
-                        and not acknowledged.is_listed(record, self.plan.acknowledged)):
-                    self.to_minimize.append((name, engine.program))
-            self.fallen[name] = times
-            names.append(name)
-        return names
+    def keep(self, engine, fell, outcome):
+        """Stores a violation of a slice. Returns its name."""
+        name = falls.name_of(fell.signature)
+        # The other cores have searched for about as long.
+        took = self.took.setdefault((name, engine.name), (
+            self.work_of[engine.name] + self.plan.jobs * (fell.took or outcome.work),
+            self.runs_by[engine.name] + self.plan.jobs * outcome.runs))
+        is_first = name not in self.findings.states
+        self.findings.add(fell, falls.origin(engine.name, settings_in(engine.options), *took, time=self.now()))
+        if is_first:
+            self.watch.fell(self.findings.shown(name), self.findings.states[name])
+            if (self.plan.minimizes and fell.kind == "schedule" and engine.program
+                    and len(self.fallen) < finish.SHORTENED and name in self.findings.failing):
+                self.to_minimize.append((name, engine.program))
+        self.fallen[name] = self.fallen.get(name, 0) + fell.times
+        return name
 
     def save(self):
         """So that others who share the store see it while it runs."""
@@ -362,8 +379,8 @@ class Campaign:
             self.end_by(error)
         finally:
             for ended in self.slices.values():
-                ended.process.kill()
-                ended.process.wait()
+                ended.child.end()
+            self.slices.clear()
         return self.record()
 
     def end_by(self, error):
@@ -374,21 +391,18 @@ class Campaign:
         self.failed["store"] = (f"{self.store.path}: {error.strerror}; "
                                 "earlier results are intact")
 
-    def close(self, told=(), excused=(), traces_pass=()):
-        """Notes that the falls of these names were told, that others do not
-        count here, and how it ended. `traces_pass` names violations that have
-        lost their record. Returns the campaign's record."""
-        how = runs.INTERRUPTED if self.stopped else runs.DONE
-        judged = {"excused": sorted(excused), "failing": sorted(told),
-                  "traces_pass": sorted(traces_pass)}
+    def close(self, stale=None, doubts=()):
+        """Notes what it has seen and how it ended. `stale` has the reason why each of
+        some violations may remain. Returns the campaign's record."""
+        findings = self.findings
+        judged = {"failing": sorted(findings.failing), "states": findings.states,
+                  "stale": stale or {}, "doubts": list(doubts), "void": findings.void}
         try:
-            for name in told:
-                record = self.store.read(self.store.path / f"falls/{name}.json")
-                if record:
-                    self.store.add_fall(dict(record, told={
-                        self.name: self.now()}))
-            self.note("end", how=how, why=self.stopped or "",
-                      damaged=sorted(self.store.damaged), **judged)
+            shown = {name: findings.shown(name).file for name in findings.states}
+            for name in trace_set.violations(self.store):
+                trace_set.trim(self.store, name, findings.files[name])
+            self.note("end", how=runs.INTERRUPTED if self.stopped else runs.DONE, why=self.stopped or "",
+                      damaged=sorted(self.store.damaged), shown=shown, **judged)
             self.save()
             self.store.remove_work(self.work)
         except OSError as error:

@@ -1,22 +1,21 @@
 """Turns the death of a slice into an ordinary violation, with `--isolate`."""
 
-import pathlib
 import shlex
-from typing import Any
 
 from harness.campaign import called
-from harness.campaign.engines.engine import Budget, Outcome, fell_in, last_words
+from harness.campaign.engines.engine import Outcome, fell_in, last_words
+from harness.campaign.slices import Slice
 from harness.support import crash_report
 
 # An endless loop uses 10 s of CPU time, or 60 s under a sanitizer.
 REPEAT_SECONDS = 300
 
 
-def repeat_isolated(program: Any, budget: Budget, folder: pathlib.Path,
-                    command: str) -> Outcome | None:
+def repeat_isolated(ended: Slice, command: str) -> Outcome | None:
     """Repeats the fatal run. Returns the slice's violations, or None unless that
     run has one. `command` repeats the slice."""
-    crash = crash_report.parse(last_words(folder))
+    program, budget, folder = ended.engine.program, ended.budget, ended.folder
+    crash = crash_report.parse(last_words(ended.child.end()))
     unfinished = sorted(folder.glob("unfinished-*.textproto"))
     if not crash or not crash.can_isolate:
         # The model checker cannot isolate its search, but has left a trace.

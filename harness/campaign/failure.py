@@ -1,21 +1,23 @@
 """How every output shows a violation: a heading, the minimized steps with their
 cause, and one command."""
 
+import pathlib
 import re
 import shlex
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from harness.campaign import called, falls, wording
-from harness.campaign.acknowledged import is_listed
 from harness.campaign.engines.trials import SERVER_PLACEHOLDER
-from harness.campaign.finish import UNTOLD, in_order
-from harness.campaign.store import SUBJECT_PLACEHOLDER, Store, era_of, story_of
+from harness.campaign.finish import UNTOLD
+from harness.campaign.store import SUBJECT_PLACEHOLDER, Store
 from harness.campaign.subject import printable
+from harness.campaign.trace_set import Trace, shown
 from harness.support.formatting import abridged
 from harness.support.installation import with_local_commands
 
-Record = dict[str, Any]
+Record = Mapping[str, Any]
+ACKNOWLEDGED = "acknowledged"  # The folder that a campaign without one suggests.
 STEP = re.compile(r"^ *[1-9]\d*\. ", re.MULTILINE)
 STEPS_MAX = 20
 LINES_MAX = 60
@@ -24,9 +26,10 @@ LINE_MAX = 2000  # Characters.
 COMMAND_MAX = 200  # Characters, as in harness/flags/printable_length.h.
 
 
-def heading(name: str, record: Record, state: str) -> str:
+def heading(trace: Trace, state: str, times: int) -> str:
     noun = "Regression" if state == falls.RETURNED else f"{wording.STATES[state].capitalize()} violation"
-    return f"{noun} {name}, seen {wording.count(falls.times(record), 'time')}{wording.labels(record)}"
+    seen = f", seen {wording.count(times, 'time')}" * bool(times)
+    return f"{noun} {trace.name}{seen}{wording.labels(trace.record)}"
 
 
 def last_steps(explanation: str) -> str:
@@ -46,17 +49,10 @@ def first_lines(text: str, most: int) -> list[str]:
     return lines if len(lines) <= most + 1 else [*lines[:most], f"({len(lines) - most} more lines)"]
 
 
-def explanation_of(store: Store, name: str) -> str:
-    """Of the shortest trace or input since the last fix. Empty if none was minimized."""
-    shown = store.exhibits(name)
-    texts = (story_of(path).read_text(errors="replace") for path in shown
-             if era_of(path) == era_of(shown[0]) and story_of(path).exists())
-    return next((text for text in texts if text != UNTOLD), "")
-
-
-def account(store: Store, name: str, record: Record) -> str:
+def account(trace: Trace) -> str:
     """The evidence of the first occurrence stands in for a missing explanation."""
-    explanation, evidence = explanation_of(store, name), falls.sample(record)["evidence"]
+    record, explanation = trace.record, "" if trace.story == UNTOLD else trace.story or ""
+    evidence = record["first"]["evidence"]
     invariant = record["signature"].split(":")[0]
     lines = []
     if explanation and record["kind"] == "input":
@@ -64,7 +60,7 @@ def account(store: Store, name: str, record: Record) -> str:
     elif explanation:
         lines = last_steps(explanation).split("\n")
     if record["kind"] == "died":
-        evidence = f"engine {falls.sample(record)['engine']} failed: {evidence}"
+        evidence = f"engine {record['first']['engine']} failed: {evidence}"
     if record["kind"] != "schedule":
         lines += evidence.strip("\n").split("\n")
     elif invariant not in explanation:
@@ -79,33 +75,47 @@ def is_short(command: str) -> bool:
     return len(command) - sum(len(word) for word in command.split(" ") if "/" in word) <= COMMAND_MAX
 
 
-def first_run(store: Store, record: Record) -> str:
+def first_run(store: Store, record: Record, anywhere: bool = False) -> str:
     """The stored command, with the program and the subject of the command line."""
-    command = with_local_commands(falls.sample(record)["command"]).replace(
-        SERVER_PLACEHOLDER if store.has_server() else SUBJECT_PLACEHOLDER, store.subject_option())
-    if store.program and command.startswith(f"{called.RAFTPROOF} "):
-        return shlex.quote(store.program) + command.removeprefix(called.RAFTPROOF)
-    return called.from_here(command)
+    command = with_local_commands(record["first"]["command"]).replace(
+        SERVER_PLACEHOLDER if store.has_server() else SUBJECT_PLACEHOLDER, store.subject_option(anywhere))
+    if command.startswith(f"{called.RAFTPROOF} ") and (anywhere or store.program):
+        program = program_anywhere(store) if anywhere else store.program
+        return shlex.quote(program) + command.removeprefix(called.RAFTPROOF)
+    return str(called.from_here(command))
 
 
-def trace_command(store: Store, name: str, record: Record) -> str:
-    return called.from_here(f"{called.CAMPAIGN} trace {name}{store.option(record)}")
+def program_anywhere(store: Store) -> str:
+    """How a shell calls the store's program, in any directory."""
+    program: str = store.program or shlex.split(called.anywhere(called.RAFTPROOF))[0]
+    return str(pathlib.Path(program).absolute()) if "/" in program else program
 
 
-def command(store: Store, name: str, record: Record) -> str:
-    """Shows the violation again. An engine's death and a property leave nothing to replay."""
-    if record["kind"] in ("died", "property") and "_fuzz" not in falls.sample(record)["engine"]:
+def trace_command(store: Store, trace: Trace, *words: str) -> str:
+    kind = trace.record["kind"]
+    return str(called.from_here(f"{called.CAMPAIGN} trace {shlex.join((trace.name, *words))}{store.option(kind)}"))
+
+
+def command(store: Store, trace: Trace) -> str:
+    """Shows the violation again. An engine's death leaves nothing to replay."""
+    record = trace.record
+    if record["kind"] in ("died", "property") and "_fuzz" not in record["first"]["engine"]:
         return first_run(store, record)
-    return trace_command(store, name, record)
+    return trace_command(store, trace)
 
 
-def texts(store: Store, states: dict[str, str], advice: str,
-          listed: Collection[str] = ()) -> Iterator[str]:
-    """These violations for a terminal, the gravest first. `advice` precedes the
-    line that would acknowledge one that is not `listed`."""
-    for name, record in in_order(store.falls()).items():
-        if name in states:
-            postpone = () if is_listed(record, listed) else (advice, f"  {name}")
-            yield "\n  ".join([f"{heading(name, record, states[name])}:",
-                               *account(store, name, record).split("\n"),
-                               f"To replay it: {command(store, name, record)}", *postpone])
+def shown_in(store: Store, name: str, night: list[Record]) -> Trace:
+    """Prefers a trace that has failed in these campaigns."""
+    return shown(store, name, [run["shown"][name] for run in night if name in run["shown"]])
+
+
+def texts(store: Store, states: dict[str, str], night: list[Record], folder: object) -> Iterator[str]:
+    """These violations for a terminal, the gravest first. `folder` is that of --acknowledged."""
+    traces = [shown_in(store, name, night) for name in states]
+    for trace in sorted(traces, key=lambda one: (not one.record["black_box"], -one.record["last"])):
+        times = sum(run["times"].get(trace.name, 0) for run in night)
+        lines = [f"{heading(trace, states[trace.name], times)}:", *account(trace).split("\n"),
+                 f"To replay it: {command(store, trace)}"]
+        postpone = trace_command(store, trace, "--acknowledge", str(folder or ACKNOWLEDGED))
+        lines.append(f"To postpone its fix: {postpone}")
+        yield "\n  ".join(lines + [f"Then give campaigns --acknowledged {ACKNOWLEDGED}"] * (not folder))

@@ -3,67 +3,63 @@
 A new bug may have the signature of a known one, and then only its rate shows it.
 """
 
+import collections
 import math
+import pathlib
 import tempfile
-from collections.abc import Callable, Iterator, Sequence
+import time
+from collections.abc import Sequence
 from typing import Any
 
 from harness.campaign import falls
-from harness.campaign.engines.strategies import NODE, SERVER, drive_of
-from harness.campaign.fixes import backend_of, facts_of_traces
-from harness.campaign.store import Store
+from harness.campaign.engines import subjects, table
+from harness.campaign.engines.engine import Budget
+from harness.campaign.slices import Slice
 
 SIGNIFICANCE = 0.01
 RUNS_MAX = 10**6
+PATIENCE = 10  # The change may take so many times as long as the base.
+
+Counts = tuple[int, collections.Counter[str]]  # The runs, and each violation's by its name.
 
 
 def log_choose(n: int, k: int) -> float:
     return math.lgamma(n + 1) - math.lgamma(k + 1) - math.lgamma(n - k + 1)
 
 
-def p_value(before: int, after: int, runs: int) -> float:
-    """Fisher's exact test, one-sided, for the failures in `runs` runs of each commit."""
+def p_value(before: int, runs_before: int, after: int, runs: int) -> float:
+    """Fisher's exact test, one-sided, for the failures in the runs of each commit."""
     both = before + after
-    return sum(math.exp(log_choose(runs, k) + log_choose(runs, both - k)
-                        - log_choose(2 * runs, both)) for k in range(after, min(both, runs) + 1))
+    return sum(math.exp(log_choose(runs, k) + log_choose(runs_before, both - k) - log_choose(runs_before + runs, both))
+               for k in range(after, min(both, runs) + 1))
 
 
-def options_for(store: Store, program: Any, name: str, given: Sequence[str]) -> tuple[str, ...]:
-    """The options of `run` with which the violation can occur."""
-    options = list(given)
-    traces = facts_of_traces(store, program, name)
-    if (backend := backend_of(store, traces)) in (NODE, SERVER) and not drive_of(given):
-        options += "--set", f"drive={backend}"
-    if any(trace["isolated"] for trace in traces):
-        options.append("--isolate")
-    return tuple(options)
+def rows_of(program: Any) -> table.Table:
+    """The engines whose runs can be counted on another program."""
+    rows = subjects.rows_of(program) if "subject" in program.build else table.rows(program)
+    return {name: row for name, row in rows.items() if not row.has_programs}
 
 
-def count(program: Any, words: Sequence[object], seconds: float) -> tuple[int, dict[str, int]]:
-    """The number of runs, and each violation's by its name. No runs if it fails."""
+def count(program: Any, name: str, settings: Sequence[str], first: int, most: int, seconds: float) -> Counts:
+    """Runs an engine on up to `most` seeds from `first`. No runs if it fails."""
+    subject = program.subject_options() if "subject" in program.build else ()
+    engine = rows_of(program)[name].make(table.Context(program, None, [*subject, *settings]))
+    # The test needs runs that do not depend on each other.
+    engine.options, engine.cwd = [word for word in engine.options if word != "--guided"], "."
+    seed, end, times = first, time.monotonic() + seconds, collections.Counter[str]()
     with tempfile.TemporaryDirectory() as folder:
-        report = program.ask("run", *words, "--no-minimize", "--out", folder,
-                             seconds=60 + 10 * seconds) or {"runs": 0, "violations": []}
-    # `runs` omits those of calls alone. An earlier program has at most one such violation.
-    return report["runs"], {
-        falls.name_of(row["signature"]): min(row["times"] - row.get("times_in_calls", 0), report["runs"])
-        for row in report["violations"]}
+        while seed < first + most and (seed == first or time.monotonic() < end):
+            piece = Slice(engine, Budget(max(end - time.monotonic(), 0.1), [seed, first + most]), pathlib.Path(folder))
+            piece.wait()
+            if (outcome := piece.outcome()).died or outcome.end <= seed:
+                return 0, times
+            seed = outcome.end
+            times.update({falls.name_of(fell.signature): fell.times for fell in outcome.falls})
+    return seed - first, times
 
 
-def more_frequent(base: Any, change: Any, options: dict[str, tuple[str, ...]], seconds: float,
-                  say: Callable[[str], None]) -> Iterator[str]:
-    """Yields names of `options`. The base runs for `seconds` with each set of
-    options, and the change then makes as many runs."""
-    for words in sorted(set(options.values())):
-        runs, before = count(base, (*words, "--for", f"{seconds:.2f}s", "--runs", RUNS_MAX), seconds)
-        again, after = count(change, (*words, "--runs", runs), seconds) if runs else (-1, {})
-        for name in (name for name in options if options[name] == words):
-            if again != runs:
-                say(f"{name}: its frequency is not compared, because a run of one commit failed")
-                continue
-            old, new = before.get(name, 0), after.get(name, 0)
-            p = p_value(old, new, runs)
-            say(f"{name}: in {new:,} of {runs:,} runs, and in {old:,} on the merge base "
-                f"(p = {p:.2g})")
-            if p < SIGNIFICANCE:
-                yield name
+def compare(base: Any, change: Any, name: str, settings: Sequence[str], first: int,
+            seconds: float) -> tuple[Counts, Counts]:
+    """The base runs for `seconds`, and the change then makes as many runs."""
+    before = count(base, name, settings, first, RUNS_MAX, seconds)
+    return before, count(change, name, settings, first, before[0], PATIENCE * seconds)

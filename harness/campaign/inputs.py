@@ -10,9 +10,9 @@ import pathlib
 import re
 import tempfile
 
-from harness.campaign import records
+from harness.campaign import records, trace_set
 from harness.campaign.engines.targets import runs_the_core
-from harness.campaign.store import UNSORTED, whole_files
+from harness.campaign.store import whole_files
 
 BATCH = 500          # Inputs that one process replays.
 SLOW_MS = 1000
@@ -85,8 +85,7 @@ class Inputs:
     def settle(self, path, lives):
         if not lives:  # The next campaign makes a fall of it.
             self.say(f"{path}: the input fails")
-            records.write_whole(self.folder(UNSORTED) / path.name,
-                                path.read_bytes())
+            trace_set.add_unidentified(self.store, self.fuzzer.target, path.read_bytes())
         to = "corpus" if lives and self.agree(path) else "quarantine"
         os.replace(path, self.folder(to) / path.name)
 

@@ -3,7 +3,7 @@ state machine."""
 
 import pathlib
 
-from harness.campaign import mixed_store, records, subject_name
+from harness.campaign import mixed_store, records, runs, subject_name
 from harness.campaign.store import (
     LIBRARY,
     SERVER_PREFIX,
@@ -26,10 +26,10 @@ def is_claimed(store: pathlib.Path) -> bool:
     return any((store / file).exists() for file in (LIBRARY, STATE_MACHINE, subject_name.SUBJECT))
 
 
-def machine_of(store: pathlib.Path) -> str | None:
+def machine_of(store: Store) -> str | None:
     """The state machine that a store tests, if it tests only that."""
-    if is_claimed(store):
-        return subject_name.stored_name(store, STATE_MACHINE)
+    if is_claimed(store.path):
+        return subject_name.stored_name(store.path, STATE_MACHINE)
     return mixed_store.only_machine(store)
 
 
@@ -37,10 +37,10 @@ def check(store: Store, subject: str | None, machine: str | None = None,
           guessed: str | None = None) -> None:
     """Raises Refused if the store belongs to another program. `guessed` is the
     subject's name from before its adapter gave the version separately."""
-    owner = store.subject(), machine_of(store.path)
+    owner = store.subject(), machine_of(store)
     if owner[0] and owner[0] == guessed and not subject_name.is_exact(store.path):
         owner = subject, None
-    if machine and not is_claimed(store.path) and mixed_store.programs_in(store.path) <= {mixed_store.UNNAMED}:
+    if machine and not is_claimed(store.path) and mixed_store.programs_in(store) <= {runs.UNNAMED}:
         owner = None, machine  # No record is left that names its program.
     if owner != (subject, machine) and (any(owner) or has_results(store.path)):
         raise Refused(f"{store.shown} has results of {describe(*owner)}, not "
@@ -59,7 +59,7 @@ def claim(store: Store, subject: str | None, is_exact: bool = False,
                 records.write_whole(store.path / file, name + "\n")
         if subject or machine:
             (store.path / LIBRARY).unlink(missing_ok=True)
-        elif is_claimed(store.path) or mixed_store.programs_in(store.path) <= {mixed_store.LIBRARY}:
+        elif is_claimed(store.path) or mixed_store.programs_in(store) <= {mixed_store.LIBRARY}:
             records.write_whole(store.path / LIBRARY, "")
         if is_exact:
             records.write_whole(store.path / subject_name.EXACT, "")

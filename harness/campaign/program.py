@@ -4,13 +4,11 @@ import functools
 import json
 import os
 import pathlib
-import re
 import shlex
 import signal
-import subprocess
 from typing import Any
 
-from harness.campaign import called, mixed_store, records
+from harness.campaign import called, git, records, runs
 from harness.campaign.build import server_program, server_simulation
 from harness.campaign.store import Refused
 from harness.support import stored_traces
@@ -21,12 +19,11 @@ from harness.support.stored_traces import Facts, is_of_servers, is_of_the_node
 
 CALLED = called.RAFTPROOF
 REPLAY_SECONDS = 60
+TEST_SECONDS = 1800  # For all seeds of a replay. The program notices a hang by itself.
 MINIMIZE_SECONDS = 30
 # Slurm jobs set this variable: the checkout may change while they are queued.
 PINNED_COMMIT = "RAFTPROOF_PINNED_COMMIT"
 SUMS = {}
-# The reports of these releases lack keys that campaigns read.
-TOO_OLD = re.compile(r"raftproof 0\.[0-7]\.")
 
 
 def commit():
@@ -35,10 +32,10 @@ def commit():
         return os.environ[PINNED_COMMIT]
     if not HAS_CHECKOUT:
         return installed_commit()
-    done = subprocess.run(
-        ("git", "-C", str(ROOT), "describe", "--always", "--dirty"), text=True,
-        stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
-    return done.stdout.strip()
+    try:
+        return git.run(ROOT, "describe", "--always", "--dirty")
+    except Refused:
+        return ""
 
 
 def sum_of(path):
@@ -50,19 +47,14 @@ def sum_of(path):
     return SUMS[version]
 
 
-def build_of(path):
-    """What tells a program from one that was built of other sources."""
-    return {"sum": sum_of(path), "commit": commit()}
-
-
-def last_json(output: bytes) -> Any:
+def last_json(output: str) -> Any:
     """A command's report, which a user's code may precede with lines of its own
     before `main`. Raises ValueError."""
-    return json.loads(output.decode(errors="replace").rstrip().rpartition("\n")[2])
+    return json.loads(output.rstrip().rpartition("\n")[2])
 
 
 class Program:
-    """Raises OSError if there is none, and Refused if it is too old."""
+    """Raises OSError if there is none."""
 
     minimize_seconds: float = MINIMIZE_SECONDS // 2  # If it is to stop by itself.
     trace_suffix, page_suffix = ".textproto", ".html"
@@ -72,27 +64,20 @@ class Program:
         self.machine = None  # The name of the user's state machine.
         self.traces: dict[str, Facts | None] = {}  # By their digests.
         self.called = shlex.split(called.from_here(CALLED))[0]
-        self.build = build_of(self.path)
+        self.build = {"sum": sum_of(self.path), "commit": commit()}
         # Its reports say what it was built from.
         os.environ["RAFTPROOF_COMMIT"] = self.build["commit"]
-        self.build["version"] = self.version()
-        if TOO_OLD.match(self.build["version"]):
-            raise Refused(f"{self.path} is {self.build['version']}; rebuild it with this release")
+        self.build["version"] = self.run("--version", seconds=REPLAY_SECONDS).output.strip()
         if " with " in self.build["version"] and self.has_state_machine:
             # Our commit does not identify the user's code.
             self.build |= {"commit": "", "state_machine": True}
-            self.machine = mixed_store.name_of(
-                mixed_store.workload_in(self.build["version"]), os.fspath(path))
-
-    def version(self):
-        return self.run("--version", text=True, errors="replace",
-                        stdout=subprocess.PIPE).stdout.strip()
+            self.machine = runs.program_of(self.build["version"], os.fspath(path))
 
     @functools.cached_property
     def facts(self) -> dict[str, Any]:
         """The report of `explain --json`, without a subject. Raises Refused."""
         try:
-            facts = last_json(call(self.path, "explain", "--json", seconds=10).output.encode())
+            facts = last_json(call(self.path, "explain", "--json", seconds=REPLAY_SECONDS).output)
         except ValueError:
             facts = None
         if not isinstance(facts, dict) or not {"program", "strategies"} <= facts.keys():
@@ -120,15 +105,12 @@ class Program:
     def takes(self, command: str, option: str) -> bool:
         return option in self.facts["program"]["options"].get(command, ())
 
-    def require_trace_commands(self) -> None:
-        """An earlier program can only be the base of `pr` or a step of --bisect."""
-        if not self.takes("replay", "--facts"):
-            raise Refused(f"{self.path} is {self.build['version']}, and lacks `replay --facts`; "
-                          "rebuild it with this release")
+    def require_this_release(self) -> None:
+        if not self.takes("replay", "--signature"):
+            raise Refused(f"{self.path} is {self.build['version']}; rebuild it with this release")
 
     def recorded(self, trace: pathlib.Path) -> Facts | None:
-        """What a trace records; None if it is unreadable. Raises Refused."""
-        self.require_trace_commands()
+        """What a trace records; None if it is unreadable."""
         if (digest := sum_of(trace)) not in self.traces:
             try:
                 self.traces[digest] = stored_traces.facts(self.path, trace)
@@ -141,20 +123,11 @@ class Program:
         return server_program(self.path).is_file()
 
     def needs_servers(self, word: object) -> bool:
-        """Whether an argument selects drive=server, or is such a trace. An earlier
-        program cannot tell, and has no server simulation to bring up to date."""
+        """Whether an argument selects drive=server, or is such a trace."""
         if str(word).endswith(".textproto") and os.path.isfile(str(word)):
-            can_tell = not self.machine and self.takes("replay", "--facts")
-            recorded = self.recorded(pathlib.Path(str(word))) if can_tell else None
+            recorded = None if self.tests_user_code else self.recorded(pathlib.Path(str(word)))
             return recorded is not None and is_of_servers(recorded)
         return str(word).endswith(("drive=server", "drive=6"))
-
-    def build_for(self, *words):
-        """The build that runs with these arguments. A change of the transport
-        alters only the server simulation."""
-        if any(map(self.needs_servers, words)) and server_simulation(self.path).exists():
-            return self.build | build_of(server_simulation(self.path))
-        return self.build
 
     def completed(self, words):
         """A command's arguments, with those that name the code under test."""
@@ -163,24 +136,27 @@ class Program:
     def command_line(self, words):
         return [str(self.path), *map(str, self.completed(words))]
 
-    def run(self, *words, **options):
-        """Under the name that its advice shall have."""
+    def run(self, *words, seconds=None, **options):
+        """Under the name that its advice shall have. Returns a Ran."""
         words = self.completed(words)
         if any(map(self.needs_servers, words)):
             server_simulation(self.path)
-        return subprocess.run((self.called, *map(str, words)), executable=self.path,
-                              **options)
+        return call(self.called, *words, executable=self.path, seconds=seconds, **options)
 
     def ask(self, *words, seconds):
         """Its report, or None if it has none: it refused, died, or took too
         long."""
+        ran = self.run(*words, "--json", seconds=seconds)
         try:
-            done = self.run(
-                *words, "--json", timeout=seconds, stdin=subprocess.DEVNULL,
-                stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
-            return last_json(done.stdout)
-        except (subprocess.TimeoutExpired, ValueError):
+            return None if ran.late else last_json(ran.output)
+        except ValueError:
             return None
+
+    def test(self, trace, *options):
+        """The report of `replay --regression`, or None. A crash is a violation."""
+        words = "replay", trace, "--regression", *options
+        return self.ask(*words, seconds=TEST_SECONDS) or (
+            None if "subject" in self.build else self.ask(*words, "--isolate", seconds=TEST_SECONDS))
 
     def replay(self, trace):
         """Its report. A replay ends where a state is not the stored one, which
@@ -194,13 +170,8 @@ class Program:
     def fingerprints(self, trace):
         """All states of a replay, as text; None if it refused or took too
         long."""
-        try:
-            return self.run(
-                "replay", trace, "--fingerprints", timeout=REPLAY_SECONDS,
-                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                stderr=subprocess.DEVNULL).stdout or None
-        except subprocess.TimeoutExpired:
-            return None
+        ran = self.run("replay", trace, "--fingerprints", seconds=REPLAY_SECONDS)
+        return None if ran.late else ran.output or None
 
     def minimize(self, trace, out):
         recorded = self.recorded(trace)

@@ -79,17 +79,17 @@ class Progress:
         tell(self.out, text)
 
     def slice(self, campaign, _ended, _outcome):
-        if self.shown is None:
+        if self.shown is None and not campaign.sought:
             self.show(campaign)  # The first figures.
 
-    def fell(self, name, record, state):
-        self.say(f"{wording.STATES[state]}: {name}{wording.labels(record)}")
+    def fell(self, trace, state):
+        self.say(f"{wording.STATES[state]}: {trace.name}{wording.labels(trace.record)}")
         if self.store:
-            self.say(f"  {failure.trace_command(self.store, name, record)}")
+            self.say(f"  {failure.trace_command(self.store, trace)}")
 
-    def minimized(self, store, name, actions):
-        command = failure.trace_command(store, name, store.falls()[name])
-        self.say(f"{name}: minimized to {wording.count(actions, 'action')}\n  {command}")
+    def minimized(self, store, trace, actions):
+        self.say(f"{trace.name}: minimized to {wording.count(actions, 'action')}\n"
+                 f"  {failure.trace_command(store, trace)}")
 
     def show(self, campaign):
         self.shown = time.monotonic()

@@ -17,7 +17,7 @@ class Unfit(Exception):
 
 def promote_trace(program, trace, as_name, folder=None):
     """Returns the file. Raises Unfit or Refused."""
-    program.require_trace_commands()
+    program.require_this_release()
     report = program.replay(trace)
     if report is None:
         raise Unfit("the trace cannot be replayed")

@@ -4,15 +4,15 @@ engines had written. Nothing of that is lost."""
 import fcntl
 import re
 
-from harness.campaign import migration, records, runs
-from harness.campaign.store import SCHEDULES, UNSORTED
+from harness.campaign import migration, records, runs, trace_set
 
 LEFT = [(re.compile(pattern), folder) for pattern, folder in (
-    # Files in the folder of a slice, with their target, and where they belong.
-    (r"[^/]+\.textproto", UNSORTED),
-    (r"fell-(\w+)-[^/]+", UNSORTED),
+    # Files in the folder of a slice, with their target, and the folder of those
+    # that do not fail.
+    (r"[^/]+\.textproto", None),
+    (r"fell-(\w+)-[^/]+", None),
     (r"new-(\w+)/[^/]+", "incubating"),
-    (r"afl-(\w+)/default/crashes/id[^/]+", UNSORTED),
+    (r"afl-(\w+)/default/crashes/id[^/]+", None),
     (r"afl-(\w+)/default/queue/id(?!.*,orig:)[^/]+", "incubating"))]
 
 
@@ -36,8 +36,11 @@ def keep_files(store, work):
                 continue
             for pattern, folder in LEFT:
                 if found := pattern.fullmatch(str(path.relative_to(slot))):
-                    target, = found.groups() or (SCHEDULES,)
-                    store.add_input(target, path.read_bytes(), folder)
+                    target, = found.groups() or ("",)
+                    if folder:
+                        store.add_input(target, path.read_bytes(), folder)
+                    else:
+                        trace_set.add_unidentified(store, target, path.read_bytes())
 
 
 def recover(store, other=None):

@@ -8,16 +8,19 @@ killed its journal is left, and the next one on the store makes the record.
 import collections.abc
 import itertools
 import marshal
+import os
+import re
 import sys
 import zlib
 
-from harness.campaign import goals, records, seeds
+from harness.campaign import goals, records, seeds, settings
 
 POINTS = 60  # Of a curve: seconds, actions, milestones, abstract states.
 DONE, INTERRUPTED = "done", "interrupted"
 FULL_DISK = "a full disk"  # Why a campaign was interrupted.
 UNFINISHED = "unfinished"  # It runs still, or was killed.
-
+UNNAMED = "workload"  # The default of Workload::name.
+UNKNOWN_PROGRAM = "?"  # The first releases stored no version with a violation.
 
 # What an engine's row adds up.
 COUNTS = ("runs", "actions", "new", "died", "replays", "histories", "calls", "states",
@@ -35,8 +38,20 @@ def add_engine(engines, line):
     row["edges"] = max(row["edges"], line.get("edges", 0))
 
 
-def add_clusters(backends, name, more):
-    """Adds runs of clusters, and how many of them each violation `ended`."""
+def program_of(version, path):
+    """A state machine goes by its workload's name, or else by its file's. The library has none."""
+    if not (found := re.fullmatch(r"raftproof \S+ with (.+)", version)):
+        return "" if version else UNKNOWN_PROGRAM
+    return os.path.basename(path) or UNNAMED if found[1] == UNNAMED else found[1]
+
+
+def tested_by(run):
+    paths = (one[-1] for one in settings.options_in(run["options"]) if one[0] == "--program")
+    return program_of(run["build"].get("version", ""), next(paths, ""))
+
+
+def add_ended(backends, name, more):
+    """Adds runs, and how many of them each violation `ended`."""
     total = backends.setdefault(name, {"runs": 0, "ended": {}})
     total["runs"] += more["runs"]
     goals.add_counts(total["ended"], more.get("ended", {}))
@@ -55,7 +70,8 @@ def fold(journal):
     run.update(how=UNFINISHED, ended=begin["began"], slices=0, looked=0,
                engines={}, milestones={}, could={}, fell=[], committed=0,
                undecided=0, backends={}, searched=False, ineffective={},
-               cut_short=[], missed={}, clusters={}, inconclusive={})
+               cut_short=[], clusters={}, inconclusive={}, times={}, shown={}, stale={},
+               doubts=[], void=[], calls={"runs": 0, "ended": {}})
     claimed, taken, curve, actions, known = {}, [], [], 0, []
     for line in lines:
         if line["is"] != "end":  # Until then it makes things short, and builds.
@@ -75,7 +91,9 @@ def fold(journal):
             goals.add_could(run["could"], line["could"])
             if backend := line.get("backend", goals.UNKNOWN):
                 goals.add(run["backends"], backend, line)
-                add_clusters(run["clusters"], backend, line)
+                add_ended(run["clusters"], backend, line)
+            if line.get("of_calls"):
+                add_ended(run, "calls", line["of_calls"])
             if line.get("outside"):
                 run["outside"] = True
             if line.get("doubt"):
@@ -97,12 +115,15 @@ def fold(journal):
                 known, line["known"], fillvalue=0)]
             curve.append([round(line["time"] - begin["began"], 1), actions,
                           len(run["milestones"]), *known])
-        elif line["is"] == "missed":  # See fix_search.py.
-            run["missed"][line["violation"]] = line["actions"]
+        elif line["is"] == "retiring":  # Such a slice is no part of the requested search.
+            claimed.pop(line["seeds"][0], None)
+            taken.append(line["seeds"])
+        elif line["is"] == "violation":
+            run["states"] = run["states"] | {line["name"]: line["state"]}
+            run["failing"] = sorted({*run["failing"], *[line["name"]] * line["fails"]})
         elif line["is"] == "end":
-            run["how"], run["why"] = line["how"], line.get("why", "")
-            for names in "excused", "failing", "damaged", "traces_pass":
-                run[names] = line.get(names, [])
+            run.update((key, line[key]) for key in line.keys() - {"is", "time"})
+        goals.add_counts(run["times"], line.get("times", {}))
     # What a slice had claimed when it was killed counts as run.
     taken += [[first, end] for first, end in claimed.items()]
     run["seeds"] = seeds.merged(taken)
@@ -141,5 +162,5 @@ def join(a, b):
     """Of one campaign: the record that was made later. One that ended knows
     most."""
     def knows(run):
-        return run["slices"], run["how"] != UNFINISHED, records.text_of(run)
+        return run["slices"], run["how"] != UNFINISHED, len(run["failing"]), records.text_of(run)
     return max(a, b, key=knows)

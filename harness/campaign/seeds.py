@@ -11,6 +11,7 @@ import secrets
 
 from harness.campaign import records
 
+FOLDER = "seeds"
 BLOCK = 2**32   # What a core never comes to the end of in a month.
 WINDOW = 2**48
 LIMIT = 2**63
@@ -26,41 +27,28 @@ def mixed(number, limit):
     return int(records.digest(str(number)), 16) % limit
 
 
-class Blocks:
-    """Hands out blocks of a window. `folder` remembers those that were taken on
-    this machine (None: nobody else has this start), `used` are the intervals
-    that the store knows of."""
+def window_of(start, shard):
+    """Its first seed. Blocks of two windows are the same, or have no seed in common."""
+    return mixed(start, LIMIT) // BLOCK * BLOCK + (shard - 1) * WINDOW
 
-    def __init__(self, folder, start, shard, used):
-        self.folder, self.used = folder, used
-        # Blocks of two windows are the same, or have no seed in common.
-        self.first = (mixed(start, LIMIT) // BLOCK * BLOCK +
-                      (shard - 1) * WINDOW)
-        self.number = 0
 
-    def is_free(self, begin):
-        """Takes it, if nobody has."""
-        if any(first < begin + BLOCK and begin < end
-               for first, end in self.used):
-            return False
-        if self.folder is None:
-            return True
-        self.folder.mkdir(parents=True, exist_ok=True)
-        try:
-            (self.folder / str(begin)).touch(exist_ok=False)
-        except FileExistsError:
-            return False
-        return True
+def path_of(start, shard):
+    """Of the record that counts the blocks which are taken in a window."""
+    return f"{FOLDER}/{start}-{shard}.json"
 
-    def take(self):
-        """The first seed of a block that was free."""
-        while self.number < WINDOW // BLOCK:
-            begin = self.first + self.number * BLOCK
-            self.number += 1
-            if self.is_free(begin):
-                return begin
+
+def join(a, b):
+    return max(a, b, key=lambda record: record["blocks"])
+
+
+def take_block(store, start, shard):
+    """The first seed of a block that the store's campaigns have not taken."""
+    taken = store.join(path_of(start, shard), lambda old, _: {"blocks": old["blocks"] + 1},
+                       {"blocks": 1})["blocks"]
+    if taken > WINDOW // BLOCK:
         raise ValueError("all run seeds of this --seed are used up; choose "
                          "another --seed, or omit it")
+    return window_of(start, shard) + (taken - 1) * BLOCK
 
 
 def merged(intervals):

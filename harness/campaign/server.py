@@ -7,7 +7,6 @@ but never its path, which comes only from the command line.
 import argparse
 import pathlib
 import signal
-import subprocess
 import sys
 from collections.abc import Callable, Sequence
 from typing import Any
@@ -19,6 +18,7 @@ from harness.campaign.program import Program, last_json
 from harness.campaign.store import SERVER_PREFIX, Refused, Store
 from harness.campaign.subject import one_line
 from harness.support.installation import HAS_CHECKOUT, executable
+from harness.support.ran import call
 
 MODULE = "harness.chaos.supervised.engine"
 LABELS = (build.RAFTPROOF, "//raft/example/kv_server:kv_server",
@@ -46,10 +46,10 @@ class ServerProgram(Program):
         self.path, self.kv_server = (own, own.with_name("kv_server")) if own else build.built("", *LABELS)[:2]
         self.description, self.machine, self.called = options.server, None, ""
         self.minimize_seconds = getattr(options, "minimize_for", None) or MINIMIZE_SECONDS
-        done = self.run("explain", "--json", *getattr(options, "rest", ()), capture_output=True)
-        if done.returncode:
-            raise Refused(one_line(done.stderr.decode(errors="replace")))
-        facts = last_json(done.stdout)
+        ran = self.run("explain", "--json", *getattr(options, "rest", ()))
+        if ran.code:
+            raise Refused(one_line(ran.errors))
+        facts = last_json(ran.output)
         name = one_line(facts["name"])
         self.implementation = SERVER_PREFIX + name
         self.build = {"sum": facts["sum"], "commit": "", "version": name, "server": name}
@@ -58,8 +58,8 @@ class ServerProgram(Program):
         return [sys.executable, "-B", "-P", "-m", MODULE, *map(str, words), f"--server={self.description}",
                 f"--kv-server={self.kv_server}", f"--raftproof={self.path}"]
 
-    def run(self, *words: object, **options: Any) -> Any:
-        return subprocess.run(self.command_line(words), check=False, **options)
+    def run(self, *words: object, seconds: float | None = None, **options: Any) -> Any:
+        return call(*self.command_line(words), seconds=seconds, **options)
 
     def invariants(self) -> tuple[()]:
         """A trial's checks are those of its description."""
@@ -68,14 +68,9 @@ class ServerProgram(Program):
     def needs_servers(self, word: object) -> bool:
         return False
 
-    def replay(self, trace: pathlib.Path) -> Any:
+    def test(self, trace: pathlib.Path, *options: object) -> Any:
         """The supervisor's watchdog ends a trial that hangs."""
-        return self.ask("replay", trace, seconds=None)
-
-    def signature_with_other_seeds(self, trace: pathlib.Path) -> str | None:
-        report = self.ask("replay", trace, "--nearby", seconds=None)
-        violation = report and report["violation"]
-        return str(violation["signature"]) if violation else None
+        return self.ask("replay", trace, *options, seconds=None)
 
     def minimize(self, trace: pathlib.Path, out: pathlib.Path) -> Any:
         return self.ask(*self.minimize_words(trace, out), seconds=None)

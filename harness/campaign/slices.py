@@ -1,30 +1,16 @@
 """A slice: a process of an engine, on one core, for some seconds."""
 
-import ctypes
-import functools
-import os
 import shutil
 import signal
-import subprocess
 import time
 
 from harness.campaign.engines.engine import Outcome
-from harness.support import ran
+from harness.support.ran import POLITE_SECONDS, Child
 
 LATE_SECONDS = 30    # After its time a slice is asked to end.
 # It is blocked if its current action outlasts every default limit of a hang:
-# 46 s in libFuzzer, and 60 s under a sanitizer. Then it is interrupted,
+# 46 s in libFuzzer, and 60 s under a sanitizer. Then it is interrupted.
 BLOCKED_SECONDS = 75
-POLITE_SECONDS = 10  # and is killed if it does not end.
-PR_SET_PDEATHSIG = 1
-LIBC = ctypes.CDLL(None)
-
-
-def dies_with_its_parent(parent: int) -> None:
-    """In the child: a campaign that is killed leaves nobody running."""
-    LIBC.prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
-    if parent != os.getppid():  # It was killed before this call.
-        os.kill(os.getpid(), signal.SIGKILL)
 
 
 class Slice:
@@ -36,18 +22,10 @@ class Slice:
         self.asked = None  # When it was asked to end.
         self.finishing = None  # Once it is to finish its action: the last look at it.
         self.waited = 0
-        self.killed = self.blocked = False
-        self.command = engine.command(budget, folder)
-        with open(folder / "said", "wb") as said, \
-                open(folder / "errors", "wb") as errors:
-            # In a session of its own: a key pressed is for the campaign, which
-            # asks its engines.
-            self.process = subprocess.Popen(
-                self.command, stdin=subprocess.DEVNULL,
-                stdout=said, stderr=errors, start_new_session=True,
-                cwd=engine.cwd or folder,
-                env=dict(os.environ, **engine.environment),
-                preexec_fn=functools.partial(dies_with_its_parent, os.getpid()))
+        self.blocked = False
+        self.child = Child(engine.command(budget, folder), engine.environment,
+                           cwd=engine.cwd or folder)
+        self.process = self.child.process
 
     def seconds(self):
         return time.monotonic() - self.began
@@ -83,24 +61,12 @@ class Slice:
             self.stop()
         if self.asked and time.monotonic() - self.asked > POLITE_SECONDS:
             self.process.kill()
-            self.killed = True
+            self.child.hung = True
         return False
 
     def wait(self):
         """Waits for its end. An interrupt ends it. Returns a Ran."""
-        try:
-            self.killed = ran.wait(self.process, self.budget.seconds + LATE_SECONDS)
-        finally:
-            self.process.kill()
-            self.process.wait()
-        return self.result()
-
-    def result(self):
-        """The Ran of its process, which has ended."""
-        said, errors = ((self.folder / name).read_text(errors="replace")
-                        for name in ("said", "errors"))
-        return ran.Ran(list(self.command), said, errors,
-                       self.process.returncode, self.seconds(), self.killed)
+        return self.child.wait(self.budget.seconds + LATE_SECONDS)
 
     def ended_before_listening(self):
         """Whether our signal came before it had installed its handler."""
@@ -108,8 +74,9 @@ class Slice:
         return -self.process.returncode in ours
 
     def outcome(self):
+        ran = self.child.end()
         outcome = Outcome() if self.ended_before_listening() else self.engine.outcome(
-            self.budget, self.folder, self.process.returncode)
+            self.budget, self.folder, ran)
         if self.blocked:
             outcome.died = f"blocked: no action finished in {BLOCKED_SECONDS} s"
         return outcome

@@ -6,7 +6,9 @@
     library                 exists if it has only results of our library
     state_machine           the name of the user's state machine (owner.py)
     falls/NAME.json         a record per signature (falls.py)
-    falls/NAME/             its shortest traces or inputs, with their stories
+    falls/NAME/             its traces, with their explanations (trace_set.py)
+    marks/NAME/TRACE        exists once that trace has passed or is retired
+    seeds/SEED-SHARD.json   how many blocks of seeds are taken (seeds.py)
     runs/CAMPAIGN.json      a line per campaign (runs.py)
     seen.json               what runs have seen (sightings.py)
     guides/KEY.json         what guided searches have learned (guides.py)
@@ -15,9 +17,8 @@
     corpus/TARGET/          inputs of a fuzz target, named by what is in them
     incubating/TARGET/      inputs that were not replayed yet
     quarantine/TARGET/      inputs that did not replay as they should
-    unsorted/TARGET/        what shows a fall of which nobody knows yet: a kill
-                            left it, `prune` or ci/fuzz
-    damaged/                what could not be read, set aside
+    damaged/                what could not be read, set aside; a name ends with
+                            .new until the next campaign begins
     work/                   of this machine alone: campaigns that run or were
                             killed, what they left to the next one, and locks
 
@@ -27,24 +28,20 @@ All but work/ may be copied, cached and merged at any time.
 import contextlib
 import os
 import pathlib
-import re
 import shlex
 import shutil
 import tempfile
 import time
 
-from harness.campaign import falls, migration, records, runs, sightings
+from harness.campaign import migration, records, runs, sightings
 from harness.campaign.subject_name import stored_name, subject_of
 from harness.support.installation import DEFAULT_STORE
 
 USUAL = DEFAULT_STORE
-FORMAT = 3
-OLDER_FORMATS = (1, 2)  # migration.py converts these.
-KEPT = 4  # The shortest traces or inputs of a violation. The shortest explained one stays too.
+FORMAT = 4
+OLDER_FORMATS = (1, 2, 3)  # migration.py converts these.
 FULL = 2**16  # Bytes that are left.
-UNSORTED = "unsorted"
-SCHEDULES = "schedules"  # In the place of a target: traces of strategies.
-INPUTS = ("corpus", "incubating", "quarantine", UNSORTED)
+INPUTS = ("corpus", "incubating", "quarantine")
 
 
 LIBRARY, STATE_MACHINE = "library", "state_machine"
@@ -102,7 +99,7 @@ def copy_of_results(store, folder):
 
 class Store:
     """Raises Refused if it cannot be used. `say` is told what was set aside.
-    One that is only `read` must be there, and may be read-only."""
+    One that is only `read` must be there, and is never written to."""
 
     def __init__(self, path, say=print, read=False):
         self.path, self.say = pathlib.Path(path).resolve(), say
@@ -113,7 +110,7 @@ class Store:
             raise Refused(f"{self.path}: not a campaign store")
         self.shown = self.path  # In commands and messages.
         self.default = USUAL  # Commands find this one without --store.
-        self.is_writable = not read or os.access(self.path, os.W_OK)
+        self.is_writable = not read
         if self.is_writable:
             usable_folder(self.path)
         is_current = check_format(self.path)
@@ -127,16 +124,16 @@ class Store:
         # A store may lie in a repository: what is this machine's stays out.
         records.write_whole(self.path / "work/.gitignore", "*\n")
         if not is_current:
-            migration.migrate(self.path, self.read)
+            migration.migrate(self.path)
         # Last, so that the next command finishes an interrupted migration.
         records.write_whole(self.path / "format",
                             f"raftproof-campaigns {FORMAT}\n")
 
-    def option(self, violation=None):
-        """What commands need to be told to find it."""
+    def option(self, kind="schedule"):
+        """What commands need to be told to find it, for a violation of this kind."""
         subject = f" {self.subject_option()}" if self.subject() else ""
         # For the input of a fuzz target, --program would name that target.
-        if self.program and not (violation and violation["kind"] == "input"):
+        if self.program and kind != "input":
             subject += f" --program {shlex.quote(self.program)}"
         return subject + ("" if self.shown == self.default
                           else f" --store {shlex.quote(str(self.shown))}")
@@ -150,13 +147,15 @@ class Store:
     def has_server(self):
         return (self.subject() or "").startswith(SERVER_PREFIX)
 
-    def subject_option(self):
+    def subject_option(self, anywhere=False):
+        """With `anywhere`, an adapter's command works in any folder."""
         if self.has_server():
             return f"--server {shlex.quote(self.subject_command or 'FILE')}"
         if self.subject_command is None:
             return SUBJECT_PLACEHOLDER
         timeout = ("--reply-timeout", self.reply_timeout) if self.reply_timeout else ()
-        return shlex.join(("--subject", self.subject_command, *timeout))
+        enter = f"cd {shlex.quote(os.getcwd())}; " * anywhere
+        return shlex.join(("--subject", enter + self.subject_command, *timeout))
 
     def is_full(self):
         """Whether a program may have ended because it could not write."""
@@ -173,24 +172,24 @@ class Store:
                 self.say(f"{path}: {why}; skipped")
             self.damaged.add(path.name)
             return
-        aside = self.path / "damaged" / f"{path.name}.{time.time_ns()}"
-        aside.parent.mkdir(exist_ok=True)
+        aside = self.place_for_damage(path.name)
         with contextlib.suppress(FileNotFoundError):  # Another one saw it, too.
             os.replace(path, aside)
             self.damaged.add(path.name)
-            self.say(f"{path}: {why}; moved to {aside}")
+            self.say(f"{path}: {why}; moved to {aside.parent}")
 
-    def damaged_since(self, when):
-        """The names of the files that any command has set aside since then."""
-        parts = (path.name.rpartition(".") for path in self.path.glob("damaged/*"))
-        return {name for name, _, nanoseconds in parts
-                if nanoseconds.isdecimal() and int(nanoseconds) >= when * 1e9}
+    def place_for_damage(self, name):
+        (self.path / "damaged").mkdir(exist_ok=True)
+        return self.path / "damaged" / f"{name}.{time.time_ns()}.new"
 
-    def note_damage(self, path, why):
-        """Of a file of another store, which stays where it is."""
-        self.say(f"{path}: {why}; skipped")
-        records.write_whole(
-            self.path / "damaged" / f"{path.name}.{time.time_ns()}", f"{path}: {why}\n")
+    def new_damage(self):
+        """The names of the files that were set aside since the last campaign began."""
+        return {path.name.rsplit(".", 2)[0] for path in self.path.glob("damaged/*.new")}
+
+    def accept_damage(self):
+        for path in self.path.glob("damaged/*.new"):
+            with contextlib.suppress(FileNotFoundError):
+                path.rename(path.with_suffix(""))
 
     def read(self, path):
         """The record there, or None if there is none that can be read."""
@@ -210,20 +209,15 @@ class Store:
 
     def join(self, path, join, record):
         """Joins a record with what is there. Returns what is there then."""
-        path = self.path / path
         with self.locked():
-            old = self.read(path)
-            new = join(old, record) if old else record
-            if new != old:
-                records.write(path, new)
+            return self.join_locked(path, join, record)
+
+    def join_locked(self, path, join, record):
+        old = self.read(self.path / path)
+        new = join(old, record) if old else record
+        if new != old:
+            records.write(self.path / path, new)
         return new
-
-    def falls(self):
-        return self.read_all("falls")
-
-    def add_fall(self, record):
-        name = falls.name_of(record["signature"])
-        return self.join(f"falls/{name}.json", falls.join, record)
 
     def runs(self):
         return self.read_all("runs", runs.Packed)
@@ -253,42 +247,6 @@ class Store:
     def coverage(self):
         """None if nobody has measured it."""
         return self.read(self.path / "coverage.json")
-
-    def exhibits(self, name):
-        """What a fall can be shown with, the shortest of its last era first.
-        One that is damaged would be silent, as if the fall were mended."""
-        found = exhibits_in(self.path / "falls" / name, self.set_aside)
-        return sorted((path for path, _ in found), key=rank)
-
-    def add_exhibit(self, name, data, ending="", story=None, era=None):
-        """Keeps a trace or an input of a fall if it is among its shortest.
-        Returns where it is, or None. Without an `era` (falls.era) it was found
-        just now."""
-        if era is None:
-            record = self.read(self.path / f"falls/{name}.json")
-            era = falls.era(record) if record else 0
-        folder = self.path / "falls" / name
-        stem = f"{length(data, ending):08}-{records.digest(data)}"
-        stem += f"-era{era}" * bool(era)
-        with self.locked():
-            if story is not None:
-                add_story(folder / f"{stem}.story.txt", story)
-            records.write_whole(folder / f"{stem}{ending}", data)
-            ranked = self.exhibits(name)
-            # Minimization may give a trace that is no shorter than the others.
-            explained = next((path for path in ranked if story_of(path).exists()), None)
-            for path in ranked[KEPT:]:
-                if path != explained:
-                    path.unlink()
-                    story_of(path).unlink(missing_ok=True)
-        kept = folder / f"{stem}{ending}"
-        return kept if kept.exists() else None
-
-    def copy_exhibit(self, name, path, data):
-        """Adds a trace or input of any store, with its story and its era."""
-        story = story_of(path)
-        told = story.read_text(errors="replace") if story.exists() else None
-        self.add_exhibit(name, data, path.suffix, told, era_of(path))
 
     def add_input(self, target: str, data: bytes, folder: str = "incubating") -> None:
         """`folder` is one of INPUTS. New inputs come in thousands, without fsync."""
@@ -326,34 +284,3 @@ def whole_files(paths, damaged):
             yield path, data
         else:
             damaged(path, "checksum mismatch")
-
-
-def exhibits_in(folder, damaged):
-    return whole_files((path for path in records.files_in(folder)
-                        if path != story_of(path)), damaged)
-
-
-def add_story(path, story):
-    """Of two the longer one stays, whichever came first."""
-    old = path.read_text(errors="replace") if path.exists() else ""
-    records.write_whole(path, max(old, story,
-                                  key=lambda text: (len(text), text)))
-
-
-def length(data, ending):
-    """What is shorter is easier to understand: of a trace its actions count."""
-    return data.count(b"\nactions {") if ending == ".textproto" else len(data)
-
-
-def era_of(path):
-    found = re.search(r"-era(\d+)", path.name)
-    return int(found[1]) if found else 0
-
-
-def rank(path):
-    """Its name begins with its length and sum."""
-    return -era_of(path), path.name
-
-
-def story_of(path):
-    return path.with_name(f"{path.name.split('.')[0]}.story.txt")

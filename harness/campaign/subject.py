@@ -8,8 +8,6 @@ import argparse
 import json
 import pathlib
 import secrets
-import subprocess
-import time
 from typing import Any
 
 from harness.campaign import subject_name
@@ -19,8 +17,6 @@ from harness.campaign.store import Refused
 MINIMIZE_SECONDS = 30
 # Minimization ends with a replay in a new process, after its time limit.
 MINIMIZE_MARGIN_SECONDS = 120
-OTHER_SEEDS = 30
-OTHER_SEEDS_SECONDS = 10
 TAKES_SUBJECT = ("run", "replay", "minimize", "view")
 
 
@@ -55,40 +51,30 @@ class SubjectProgram(Program):
             getattr(options, "minimize_for", None) or MINIMIZE_SECONDS)
         super().__init__(path)
         # The user sees the output of the adapter's first build.
-        done = self.run("explain", *self.subject_options(), "--json",
-                        stdin=subprocess.DEVNULL, stdout=subprocess.PIPE)
-        if done.returncode != 0:
+        ran = self.run("explain", *self.subject_options(), "--json", shown=["stderr"])
+        if ran.code:
             raise Refused(f"cannot start the subject '{self.command}'")
-        facts = json.loads(done.stdout)
+        facts = json.loads(ran.output)
         name = one_line(facts["subject"])
         self.guessed = subject_name.without_version(name)
         self.is_exact = "implementation" in facts
         self.implementation = (one_line(facts["implementation"])
                                if self.is_exact else self.guessed)
         # Nothing shows whether the subject's code has changed, so each campaign
-        # counts as a new build. A stored trace that passes is then "fixed".
+        # counts as a new build.
         self.build = {"sum": secrets.token_hex(8), "commit": "",
                       "version": f"{name} under {self.build['version']}",
                       "subject": name}
 
     def start_seconds(self) -> float:
         """How long a start of the adapter takes, once it is built."""
-        began = time.monotonic()
-        self.run("explain", *self.subject_options(), stdin=subprocess.DEVNULL, capture_output=True)
-        return time.monotonic() - began
+        return float(self.run("explain", *self.subject_options()).seconds)
 
     def subject_options(self) -> list[str]:
         return [f"--subject={self.command}", *self.timeout]
 
     def completed(self, words: Any) -> Any:
         return (*words, *self.subject_options()) if words[0] in TAKES_SUBJECT else words
-
-    def signature_with_other_seeds(self, trace: pathlib.Path) -> str | None:
-        """A changed subject may need other timing for the same bug."""
-        report = self.ask("replay", trace, "--regression", "--other-seeds",
-                          OTHER_SEEDS, seconds=OTHER_SEEDS_SECONDS)
-        violation = report and report["violation"]
-        return str(violation["signature"]) if violation else None
 
     def minimize(self, trace: pathlib.Path, out: pathlib.Path) -> Any:
         return self.ask(*self.minimize_words(trace, out),

@@ -128,9 +128,9 @@ def result(run, verdict, failed):
         yield f"{colours.bad(wording.VERDICTS[verdict.word])}: {verdict.sentence}"
 
 
-def words(store, campaign, run, verdict, counters, advice):
+def words(store, campaign, run, verdict, counters, acknowledged):
     """Yields the lines."""
-    for text in failure.texts(store, verdict.failing, advice, campaign.plan.acknowledged):
+    for text in failure.texts(store, verdict.failing, [run], acknowledged):
         yield from (text, "")
     lines = list(done(run))
     yield from lines
@@ -139,6 +139,5 @@ def words(store, campaign, run, verdict, counters, advice):
     if not verdict.failing:
         yield from left_out(run, campaign.plan.has_more_engines,
                             max(LINES_MAX - len(lines) - 2, OMISSION_LINES_MIN))
-    yield from result(run, verdict, campaign.failed)
-    if not verdict.failing:
         yield f"HTML report: {called.from_here(called.CAMPAIGN)} report{store.option()}"
+    yield from result(run, verdict, campaign.failed)

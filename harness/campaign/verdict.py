@@ -1,24 +1,28 @@
-"""Compares the campaigns that were planned with those that took place.
+"""The verdict of a campaign, from its own record, and that of a report on several.
 
-Exit codes, the summary and every format of the report take the result from `judge`.
+Exit codes, the summary and every format of the report take the result from here.
 A gap in one slice is only an omission (goals.py), as long as the requested search
 took place in others.
 """
 
+import collections
 import dataclasses
 import itertools
 import math
+import shlex
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 from harness.campaign import (
-    acknowledged,
     attempts,
+    called,
     falls,
     finish,
     goals,
-    losses,
     runs,
+    scope,
+    settings,
+    trace_set,
     wording,
 )
 from harness.campaign.engines.engine import UNDECIDED
@@ -28,15 +32,19 @@ Record = Mapping[str, Any]
 NO_ACTION = "no engine applied an action"
 # With fewer runs, a backend counts only as a part of the whole campaign.
 BACKEND_RUNS_MIN = 20
+# These name a campaign's place, and not its search.
+OF_ITS_PLACE = frozenset(("--store", "--seed", "--shard", "--out", "--json", "--slurm", "--sbatch",
+                          "--program", "--subject", "--server", "--reply-timeout"))
 
 
 @dataclasses.dataclass(frozen=True)
 class Verdict:
-    failing: dict[str, str]  # The state of each violation that fails the campaign.
-    outside: int             # How many of those are outside the fault model.
-    known: int               # Other violations that are not fixed.
-    doubts: list[str]        # Why the campaign has not earned a pass.
-    hides: bool              # Whether a known violation can hide others.
+    failing: dict[str, str]   # The label of each violation that fails the campaign.
+    outside: int              # How many of those are outside the fault model.
+    excused: set[str]         # The other violations that it has seen.
+    doubts: list[str]         # Why the campaign has not earned a pass.
+    left_out: dict[str, str]  # The stored violations outside its scope, each with the reason.
+    void: list[str]           # The acknowledgements that have expired, or cannot run.
 
     @property
     def word(self) -> str:
@@ -47,41 +55,20 @@ class Verdict:
     def sentence(self) -> str:
         parts = [wording.failures(list(self.failing.values()), self.outside)] if self.failing else []
         parts = [*parts, *self.doubts] or ["no new violations"]
-        if self.known:
-            hides = ", which can hide other bugs with the same signature" * self.hides
-            parts.append(f"{wording.count(self.known, 'known violation')} not fixed{hides}")
+        if self.excused:
+            parts.append(f"{wording.count(len(self.excused), 'known violation')} not fixed, "
+                         "which can hide other bugs with the same signature")
+        if self.void:
+            parts.append(f"delete or refresh {wording.count(len(self.void), 'expired or unusable acknowledgement')}: "
+                         + wording.some(self.void))
+        if self.left_out:
+            parts.append(f"{wording.count(len(self.left_out), 'stored violation')} left out: "
+                         + wording.some([f"{name} ({why})" for name, why in self.left_out.items()]))
         return "; ".join(parts)
 
     @property
     def exit_code(self) -> int:
         return finish.RED if self.failing else finish.UNFIT if self.doubts else finish.GOOD
-
-
-def failing(night: Sequence[Record], violations: Mapping[str, Record]) -> list[str]:
-    """The violations that fail these campaigns, which are in order of time. Those
-    of every attempt count, unless the shard's last one acknowledges them."""
-    unfixed = {name: record for name, record in violations.items()
-               if falls.state(record) != falls.FIXED}
-    found: set[str] = set()
-    judged: set[str] = set()
-    for chain in attempts.by_last_attempt(night):
-        # A killed campaign has only the names of what it found.
-        failed = {name for run in chain for name in run.get("failing", run["fell"])}
-        excused = {name for run in chain for name in run.get("excused", ())}
-        listed = chain[-1].get("acknowledged", ())
-        for name, record in unfixed.items():
-            names = {name, *falls.former_names(record)}
-            # The mode `pr` fails if an acknowledged violation has become more frequent.
-            if acknowledged.is_listed(record, listed) and not names & {*chain[-1].get("failing", ())}:
-                judged.add(name)
-            elif names & failed:
-                found.add(name)
-            elif names & excused:
-                judged.add(name)
-    # The others come from a merged store, or were found just before a kill.
-    went_outside = any(run.get("outside") for run in night)
-    return [name for name, record in unfixed.items() if name in found or (
-        name not in judged and (record["inside_atlas"] or went_outside or not record["told"]))]
 
 
 def ranges(numbers: list[int]) -> str:
@@ -92,25 +79,6 @@ def ranges(numbers: list[int]) -> str:
     return ", ".join([*parts[:10], *["..."] * (len(parts) > 10)])
 
 
-def gaps_in_the_plan(last: list[Record], planned: Collection[int], fails: bool) -> Iterator[str]:
-    def subject(shards: list[Record]) -> str:
-        numbers = sorted(run["shard"][0] for run in shards)
-        return "the campaign" if len(planned) == 1 else f"shard{'s' * (len(numbers) > 1)} {ranges(numbers)}"
-
-    if missing := sorted(set(planned) - {run["shard"][0] for run in last}):
-        yield (f"only {len(planned) - len(missing)} of {len(planned)} shards are in the store "
-               f"(missing: {ranges(missing)})")
-    for how, why in ((runs.UNFINISHED, "killed, or still running"), (runs.INTERRUPTED, "interrupted")):
-        if shards := [run for run in last if run["how"] == how]:
-            yield f"{subject(shards)} did not finish ({why})"
-    has_search = any(run["searched"] for run in last)
-    unsearched = [run for run in last if not run["searched"] and (run["how"] == runs.DONE or not has_search)]
-    if (ended := [run for run in unsearched if run["fell"]]) and not fails:
-        yield f"known violations ended the search of {subject(ended)} at its start"
-    if idle := [run for run in unsearched if not run["fell"]]:
-        yield NO_ACTION if idle == last else f"{NO_ACTION} in {subject(idle)}"
-
-
 def tolerated(made: int, is_backend: bool) -> float:
     """How many runs known violations may end. A pass has to show that this is the
     minority: by 2 standard errors, or with a share of at most a quarter."""
@@ -119,44 +87,30 @@ def tolerated(made: int, is_backend: bool) -> float:
     return max(made / 2 - math.sqrt(made), made / 4)
 
 
-def hidden_by(last: list[Record], known: Collection[str]) -> Iterator[str]:
+def hidden_by(run: Record) -> Iterator[str]:
     """A run ends at its first violation, so it tests nothing after that."""
-    backends: dict[str, Any] = {}
-    for run in last:
-        # A subject's search continues after a known violation.
-        if not run["until_violation"] and "subject" not in run["build"]:
-            for name, more in run["clusters"].items():
-                runs.add_clusters(backends, "", more)
-                runs.add_clusters(backends, f" of the {name}", more)
-    for where, total in backends.items():
-        ended = {name: times for name, times in total["ended"].items() if name in known}
+    totals: dict[str, Any] = {}
+    for name, more in run["clusters"].items():
+        runs.add_ended(totals, "", more)
+        runs.add_ended(totals, f" of the {name}", more)
+    has_clusters = any(total["runs"] for total in totals.values())
+    totals[" of calls alone" * has_clusters] = run["calls"]
+    for where, total in totals.items():
+        ended = {name: times for name, times in total["ended"].items() if name not in run["failing"]}
         if sum(ended.values()) > tolerated(total["runs"], is_backend=bool(where)):
             yield (f"known violations ended {sum(ended.values()):,} of {total['runs']:,} runs{where}, so "
                    f"the rest was not searched; fix {max(ended, key=lambda name: ended[name])} first")
             return
 
 
-def gaps_in_the_results(last: list[Record], damaged: Collection[str]) -> Iterator[str]:
-    if any(run.get("why") == runs.FULL_DISK for run in last):
-        yield "the store cannot be written"
-    if damaged := {*damaged, *(name for run in last for name in run.get("damaged", ()))}:
-        yield wording.damage(damaged)
-    if not last:
-        yield "the store has no campaign"
-    elif attempts.ci_run() and last[-1]["ci_run"] != attempts.ci_run():
-        yield "no campaign started in this CI run, so these results are older"
-
-
-def defects_of(last: list[Record]) -> Iterator[str]:
-    if died := {name for run in last for name, row in run["engines"].items() if row["died"]}:
+def defects_of(run: Record) -> Iterator[str]:
+    if died := [name for name, row in run["engines"].items() if row["died"]]:
         yield f"an engine failed: {', '.join(sorted(died))}"
-    yield from sorted({f"engine {name}: {why}" for run in last
-                       for name, why in run["inconclusive"].items() if name not in died})
-    undecided, histories = sum(run["undecided"] for run in last), sum(runs.total(run, "histories") for run in last)
+    yield from sorted(f"engine {name}: {why}" for name, why in run["inconclusive"].items() if name not in died)
     # Releases before 0.8.0 counted only the undecided ones.
-    if 2 * undecided > histories > 0:
-        yield f"{UNDECIDED}: {undecided:,} of {histories:,}"
-    left_out = goals.LeftOut(last)
+    if 2 * run["undecided"] > (histories := runs.total(run, "histories")) > 0:
+        yield f"{UNDECIDED}: {run['undecided']:,} of {histories:,}"
+    left_out = goals.LeftOut([run])
     if never := sorted({gap.goal for gap in left_out.required()}):
         yield (f"{wording.count(len(never), 'required coverage goal')} "
                f"not reached: {', '.join(never)}")
@@ -164,29 +118,100 @@ def defects_of(last: list[Record]) -> Iterator[str]:
         yield f"{setting} cannot take effect: {reason}"
 
 
-def judge(store: Store, night: Sequence[Record], stored: Collection[Record], own: bool = False) -> Verdict:
-    """`night` has the attempts to judge, oldest first, and `stored` all campaigns.
-    With `own` it is one shard that has just ended, which needs no others. Otherwise
-    damage counts if any command has found it since the shards began."""
-    violations, last = store.falls(), attempts.last_of_each_shard(night)
-    lost = [name for name in losses.lost_in(store, stored, violations)
-            if not any(losses.is_settled(name, violations.get(name), run) for run in last)]
-    names = [run["campaign"] for run in night]
-    states = {name: falls.state(violations[name], names) for name in failing(night, violations)}
-    known = {name for name, record in violations.items()
-             if name not in states and falls.state(record) != falls.FIXED}
-    damaged = store.damaged | (
-        set() if own else store.damaged_since(min((run["began"] for run in last), default=0)))
-    doubts = list(gaps_in_the_results(last, damaged))
-    if lost := [name for name in lost if name not in states]:
-        doubts.append(losses.describe(store, lost))
-    hides = not any("subject" in run["build"] for run in last)
+def doubts_of(store: Store, run: Record) -> Iterator[str]:
+    """The store only gives the commands their path."""
+    if run.get("why") == runs.FULL_DISK:
+        yield "the store cannot be written"
+    if run.get("damaged"):
+        yield wording.damage(run["damaged"])
+    yield from defects_of(run)
+    if run["how"] != runs.DONE:
+        why = "interrupted" if run["how"] == runs.INTERRUPTED else "killed, or still running"
+        yield f"the campaign did not finish ({why})"
+    elif not run["searched"] and not run["failing"]:
+        yield "known violations ended the search at its start" if run["fell"] else NO_ACTION
+    else:
+        yield from hidden_by(run)
+    yield from run["doubts"]
+    for name, why in run["stale"].items():
+        command = f"{called.anywhere(called.CAMPAIGN)} trace {shlex.join((name, '--retire', '--store', str(store.shown)))}"
+        yield f"{name} is stale ({why}), so it may remain; if it is gone, run `{command}`"
+
+
+def verdict_of(store: Store, failing: dict[str, str], night: Sequence[Record], doubts: list[str]) -> Verdict:
+    """Adds what the store says for people."""
+    seen = {name for run in night for name in run["states"]}
+    left_out = {trace.name: reasons[0] for trace in unjudged(store, night)
+                if (reasons := [scope.why_left_out(trace, run) for run in night]) and all(reasons)}
+    outside = sum(not trace_set.record_of(store, name)["inside_atlas"] for name in failing)
+    return Verdict(failing, outside, seen - failing.keys(), doubts, left_out,
+                   sorted({file for run in night for file in run["void"]}))
+
+
+def unjudged(store: Store, night: Sequence[Record]) -> list[trace_set.Trace]:
+    """The unmarked traces of the violations that these campaigns have neither seen nor called stale."""
+    judged = {name for run in night for name in (*run["states"], *run["stale"])}
+    return [trace for trace in trace_set.all_traces(store) if not trace.is_marked and trace.name not in judged]
+
+
+def of_campaign(store: Store, run: Record) -> Verdict:
+    return verdict_of(store, {name: run["states"][name] for name in run["failing"]}, [run], list(doubts_of(store, run)))
+
+
+def renamed(store: Store, night: Sequence[Record]) -> list[Record]:
+    """The record of an earlier release has the former names of its violations."""
+    stored = trace_set.violations(store)
+    now = {old: name for name, record in stored.items() for old in falls.former_names(record) if old not in stored}
+    return [{**run, "failing": [now.get(name, name) for name in run["failing"]],
+             "states": {now.get(name, name): state for name, state in run["states"].items()}}
+            if now.keys() & run["states"].keys() else run for run in night]
+
+
+def doubts_of_shards(store: Store, shards: list[Record], stored: Collection[Record]) -> Iterator[str]:
+    """`shards` are the last attempts of one campaign."""
+    count = shards[0]["shard"][1]
+    if missing := sorted(set(range(1, count + 1)) - {run["shard"][0] for run in shards}):
+        others = sorted({run["shard"][0] for run in stored if run["shard"][0] in missing
+                         and attempts.plan_of(run) == attempts.plan_of(shards[0])})
+        yield (f"only {count - len(missing)} of {count} shards are in the store (missing: {ranges(missing)}"
+               + f"; {ranges(others)} had another program or other options" * bool(others) +
+               f"); run them, and add their stores with `{called.CAMPAIGN} merge`")
+    by_doubt = collections.defaultdict(list)
+    for run in sorted(shards, key=lambda run: run["shard"]):
+        for doubt in doubts_of(store, run):
+            by_doubt[doubt].append(run["shard"][0])
+    for doubt, numbers in by_doubt.items():
+        yield f"shard{'s' * (len(numbers) > 1)} {ranges(numbers)}: " * (count > 1) + doubt
+
+
+def command_like(store: Store, run: Record | None) -> str:
+    """Runs a campaign on this store, with the options of `run`."""
+    words = [word for option in settings.options_in(run["options"] if run else ())
+             if option[0] not in OF_ITS_PLACE for word in option]
+    mode = " pr" * bool(run and run["mode"] == "pr")
+    return f"`{f'{called.anywhere(called.CAMPAIGN)}{mode}{store.option()} {shlex.join(words)}'.strip()}`"
+
+
+def of_report(store: Store, night: Sequence[Record], stored: Collection[Record]) -> Verdict:
+    """`night` has the attempts to judge, oldest first, and `stored` all campaigns."""
+    night, failing, doubts = renamed(store, night), {}, []
+    chains = attempts.by_last_attempt(night)
+    for chain in chains:
+        excused = chain[-1]["states"].keys() - chain[-1]["failing"]
+        failing |= {name: run["states"][name] for run in reversed(chain) for name in run["failing"] if name not in excused}
+    last = [chain[-1] for chain in chains]
     for shards in (campaigns := attempts.campaigns_of(last)):
-        planned = shards[0]["shard"][:1] if own else range(1, shards[0]["shard"][1] + 1)
-        hidden = list(hidden_by(shards, known))
-        hides &= not hidden
         which = f"in campaign {shards[0]['campaign']}, " * (len(campaigns) > 1)
-        doubts += (which + doubt for doubt in
-                   (*defects_of(shards), *gaps_in_the_plan(shards, planned, bool(states)), *hidden))
-    return Verdict(states, sum(not violations[name]["inside_atlas"] for name in states),
-                   len(known), doubts, hides)
+        doubts += (which + doubt for doubt in doubts_of_shards(store, shards, stored))
+    again = command_like(store, last[-1] if last else None)
+    if not last:
+        doubts.append(f"the store has no campaign; run {again}")
+    elif attempts.ci_run() and last[-1]["ci_run"] != attempts.ci_run():
+        doubts.append(f"no campaign started in this CI run, so these results are older; run {again}")
+    if names := sorted({trace.name for trace in unjudged(store, last) if trace.name not in failing
+                        and not all(scope.why_left_out(trace, run) for run in last)}):
+        doubts.append(f"no campaign has replayed {wording.some(names)}; run {again}")
+    if damaged := store.damaged | store.new_damage() - {name for run in last for name in run.get("damaged", ())}:
+        prune = f"`{called.anywhere(called.CAMPAIGN)} prune --store {shlex.quote(str(store.shown))}` and "
+        doubts.append(f"{wording.damage(damaged)}; run {prune * bool(store.damaged)}{again}")
+    return verdict_of(store, failing, last, doubts)

@@ -1,7 +1,7 @@
 """Phrases that the terminal output and the reports share."""
 
 import re
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from typing import Any
 
 from harness.campaign import falls
@@ -9,6 +9,7 @@ from harness.campaign.engines import fuzzers
 from harness.support import crash_report
 
 HEADLINE_MAX = 240
+LISTED_MAX = 5
 BLACK_BOX = "black-box"
 OUTSIDE = "outside the fault model"
 OUTSIDE_EXPLAINED = ("A run outside the fault model has settings that break "
@@ -28,6 +29,10 @@ FUZZ_ERRORS = (fuzzers.CHECK, re.compile(r"runtime error: (.+)"),
 def count(number: int, noun: str) -> str:
     """Returns `1 run` or `1,200 runs`."""
     return f"{number:,} {noun}{'' if number == 1 else 's'}"
+
+
+def some(names: Sequence[str]) -> str:
+    return ", ".join(names[:LISTED_MAX]) + f" and {len(names) - LISTED_MAX} more" * (len(names) > LISTED_MAX)
 
 
 def fuzz_error(output: str) -> str:
@@ -51,7 +56,7 @@ def engine_error(output: str) -> str:
 
 def headline(record: dict[str, Any]) -> str:
     """Describes a violation in one line, by its first occurrence."""
-    sample = falls.sample(record)
+    sample = record["first"]
     subject, evidence = record["signature"].split(":")[0], sample["evidence"]
     if record["kind"] == "died":
         line = f"engine {sample['engine']} failed: {engine_error(evidence)}"
@@ -67,7 +72,7 @@ def headline(record: dict[str, Any]) -> str:
 
 def labels(record: dict[str, Any]) -> str:
     """Marks a violation that is black-box or outside the fault model."""
-    return f" [{BLACK_BOX}]" * falls.is_black_box(record) + f" [{OUTSIDE}]" * (not record["inside_atlas"])
+    return f" [{BLACK_BOX}]" * record["black_box"] + f" [{OUTSIDE}]" * (not record["inside_atlas"])
 
 
 def title(record: dict[str, Any]) -> str:

@@ -10,9 +10,10 @@ import tempfile
 import time
 import traceback
 
+from harness.campaign import called
 from harness.chaos import flags, mixed
 from harness.chaos.faults import FAULTS
-from harness.chaos.report import Report
+from harness.chaos.report import Report, folder_of_replay
 from harness.chaos.supervised import command, faults
 from harness.chaos.supervised.description import shipped_names
 from harness.chaos.supervised.errors import CannotRun
@@ -181,7 +182,8 @@ def run_in_real_time(options: argparse.Namespace, report: Report) -> None:
         if result.failure or result.undecided:
             tell(options, result)
         if result.failure:
-            report.show(result.signature, trial.account(), again(options, seed),
+            report.show(result.signature, trial.account(),
+                        called.anywhere(again(options, seed)) + " --out replayed",
                         trial.directory / "history.html")
             if options.until_fall:
                 return
@@ -196,8 +198,8 @@ def run(options: argparse.Namespace) -> int:
     with tempfile.TemporaryDirectory(prefix="running-",
                                      dir=options.out) as name:
         scratch = pathlib.Path(name)
-        report = Report(options.out, scratch, subject, options.seed,
-                        sys.argv[3:])
+        out = folder_of_replay(options.out) if options.replay else options.out
+        report = Report(out, scratch, subject, options.seed, sys.argv[3:])
         try:
             if options.server is None:
                 run_in_real_time(options, report)

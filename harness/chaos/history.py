@@ -8,6 +8,7 @@ import pathlib
 import subprocess
 
 NOT_LINEARIZABLE, UNDECIDED = 1, 3  # The exit codes of `raftproof lin`.
+LARGER_BUDGET = "--budget", "200M"  # For the second try of an undecided history.
 LIVES = 10**6  # Between the names that a process has one after the other.
 
 
@@ -73,8 +74,11 @@ def check(raftproof: str, history: History, path: pathlib.Path,
           *options: str | pathlib.Path) -> Verdict:
     """Writes the history to `path`, and runs `raftproof lin` on it."""
     history.write(path)
-    done = subprocess.run([raftproof, "lin", path, *options], text=True,
-                          check=False, capture_output=True)
+    for budget in (), LARGER_BUDGET:
+        done = subprocess.run([raftproof, "lin", path, *options, *budget],
+                              text=True, check=False, capture_output=True)
+        if done.returncode != UNDECIDED:
+            break
     if done.returncode not in (0, NOT_LINEARIZABLE, UNDECIDED):
         raise RuntimeError(
             f"cannot check the history: {done.stdout}{done.stderr}")

@@ -1,5 +1,6 @@
 """Records trials as a campaign with a temporary store, for its verdict and its reports."""
 
+import json
 import os
 import pathlib
 import time
@@ -13,6 +14,16 @@ from harness.campaign.report.overview import overview
 from harness.campaign.store import Store
 
 WRITE_SECONDS = 10  # Between two reports of a run without a new failure.
+REPLAY = "replay"  # The folder of a replay's trial.
+
+
+def folder_of_replay(out: pathlib.Path) -> pathlib.Path:
+    """Where its report goes, so that it does not replace that of a search."""
+    try:
+        words = [word for run in json.loads((out / "report.json").read_text())["night"] for word in run["options"]]
+    except (FileNotFoundError, ValueError):
+        return out
+    return out if any(word.startswith("--replay") for word in words) else out / REPLAY
 
 
 class Report:
@@ -29,6 +40,7 @@ class Report:
         self.campaign = Campaign(self.store, plan, [self.engine], build, self)
         self.shown: dict[str, dict[str, Any]] = {}  # Replaces parts of each violation's row.
         self.trials = 0
+        self.doubts: list[str] = []
         self.added = self.written = time.monotonic()
 
     def fell(self, *_: object) -> None:
@@ -57,7 +69,7 @@ class Report:
     def write(self) -> None:
         self.written = time.monotonic()
         self.store.add_run(self.campaign.record())
-        view = overview(self.store)
+        view = overview(self.store, [self.campaign.record()])
         for row in view["falls"]:
             row.update(self.shown.get(row["name"], {}))
         write_forms(view, self.out)
@@ -66,9 +78,9 @@ class Report:
         """Prints the verdict, and returns the exit code."""
         if interrupted:
             self.campaign.stop("interrupted")
-        run = self.campaign.close(told=self.campaign.fallen)
+        run = self.campaign.close(doubts=self.doubts)
         self.write()
-        judged = verdict.judge(self.store, [run], [run], own=True)
+        judged = verdict.of_campaign(self.store, run)
         print(f"report: {self.out / 'report.html'}")
         *_, last = summary.result(run, judged, {})
         print(f"{last} ({self.trials} trial{'s' * (self.trials != 1)})")

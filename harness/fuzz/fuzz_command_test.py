@@ -91,7 +91,7 @@ class FuzzCommandTest(unittest.TestCase):
 
     def test_a_failing_input_fails_later_runs_until_it_passes(self):
         self.assertEqual(self.fuzz("echo x >fell-wire_fuzz-crash; exit 77", "wire_fuzz")[0], 1)
-        unlucky = f"case $* in */unsorted/*) echo broken >&2; exit 77;; esac; {PASSES}"
+        unlucky = f"case $* in */unidentified-*) echo broken >&2; exit 77;; esac; {PASSES}"
         code, output = self.fuzz(unlucky, "wire_fuzz")
         self.assertEqual(code, 1)
         self.assertIn("wire_fuzz still crashes: broken", output)

@@ -9,7 +9,7 @@ import shutil
 import sys
 import time
 
-from harness.campaign import records
+from harness.campaign import falls, trace_set
 from harness.campaign.engines import table
 from harness.campaign.engines.engine import Budget
 from harness.campaign.engines.fuzzers import INTERRUPTED, cause_in
@@ -18,7 +18,7 @@ from harness.campaign.progress import tell
 from harness.campaign.seeds import fresh_start
 from harness.campaign.signals import on_signals
 from harness.campaign.slices import Slice
-from harness.campaign.store import UNSORTED, Store
+from harness.campaign.store import Store
 from harness.campaign.wording import count
 from harness.support import fuzz_coverage
 from harness.support.formatting import duration
@@ -71,7 +71,7 @@ class Session:
         name, seed = label.split(":")[1], fresh_start()
         engine = table.libfuzzer(name, table.Context(store=self.store, binaries={name: binary}))
         # A campaign turns these inputs into violations. Until then they fail here.
-        for path in records.files_in(self.store.path / UNSORTED / name):
+        for path in trace_set.files_of(self.store, falls.name_of(falls.UNIDENTIFIED + name)):
             if (ran := engine.replay(path)).code:
                 self.verdicts[label] = Verdict.FAILED
                 tell(sys.stdout, f"failed: {label} still crashes: {cause_in(ran.errors)}\n"
@@ -82,7 +82,7 @@ class Session:
 
     def show_progress(self) -> None:
         for piece in self.running.values():
-            figures = figures_of((piece.folder / "errors").read_text(errors="replace"))
+            figures = figures_of(piece.child.text("stderr"))
             tell(sys.stderr, f"  {piece.engine.name}: {count(figures.runs, 'new run')}, "
                  f"{count(figures.edges, 'edge')}, "
                  f"{duration(max(self.seconds - piece.seconds(), 0))} left")
@@ -96,7 +96,7 @@ class Session:
                 tell(sys.stdout, line)
 
     def finish(self, label: str, piece: Slice) -> tuple[Verdict, str]:
-        ran = piece.result()
+        ran = piece.child.end()
         figures = figures_of(ran.errors)
         piece.engine.keep_inputs(piece.budget, piece.folder, figures)
         if piece.blocked:
@@ -111,12 +111,12 @@ class Session:
     def keep_failure(self, piece: Slice) -> str:
         """Returns the target's report, and where its files are."""
         self.kept.mkdir(parents=True, exist_ok=True)
-        report, notes = piece.result().errors, []
+        report, notes = piece.child.end().errors, []
         for path in piece.folder.glob("fell-*"):
             report = piece.engine.full_report(path, report)
             kept = shutil.copy(path, self.kept / path.name.removeprefix("fell-"))
             notes.append(f"the input is kept as {kept}")
-            self.store.add_input(piece.engine.target, path.read_bytes(), UNSORTED)
+            trace_set.add_unidentified(self.store, piece.engine.target, path.read_bytes())
         for path in piece.folder.glob("*.textproto"):
             trace = shutil.copy(path, self.kept / f"{piece.engine.name}-{path.name}")
             notes.append(f"the trace is kept as {trace}")

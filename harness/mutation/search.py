@@ -5,7 +5,6 @@ import pathlib
 import resource
 import shlex
 import shutil
-import subprocess
 import sys
 import tempfile
 import time
@@ -78,7 +77,7 @@ class CampaignSearch:
         def repeats(names: list[str]) -> bool:
             switch_on(names)
             if engine.programs:
-                return bool(engine.fails_again(fell.command))
+                return bool(engine.falls_with(file))
             if file and fell.kind == "schedule":
                 options = self.replay_options if engine.name != SERVER else ()
                 return self.fails("replay", file, "--ignore-fingerprints", *options)
@@ -90,7 +89,7 @@ class CampaignSearch:
             return self.fails(*shlex.split(fell.command)[1:], *limit, "--out", self.folder / "again")
 
         def shorten(names: list[str]) -> bool:
-            if not file or not file.suffix:
+            if not file or file.suffix != ".textproto":
                 return False
             switch_on(names)
             stripped = file.with_name("stripped.textproto")  # With fewer mutants, the fingerprints differ.
@@ -102,12 +101,8 @@ class CampaignSearch:
 
     def fails(self, *words: object) -> bool:
         """A violation, a crash or a hang. Exit code 3 is a limit or a stale trace."""
-        try:
-            return self.program.run(
-                *words, cwd=ROOT, timeout=REPLAY_SECONDS, stdin=subprocess.DEVNULL,
-                stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL).returncode not in (0, 3)
-        except subprocess.TimeoutExpired:
-            return True
+        ran = self.program.run(*words, cwd=ROOT, seconds=REPLAY_SECONDS)
+        return bool(ran.late or ran.code not in (0, 3))
 
 
 class SiftingCampaign(Campaign):
@@ -136,7 +131,7 @@ class SiftingCampaign(Campaign):
 
     def isolate(self, ended: Slice, command: str) -> Outcome | None:
         """The crash goes away with its mutant, so later slices need no isolation."""
-        return crashes.repeat_isolated(ended.engine.program, ended.budget, ended.folder, command)
+        return crashes.repeat_isolated(ended, command)
 
     def slice(self, _: Campaign, ended: Slice, outcome: Outcome) -> None:
         engine, actions = ended.engine, outcome.actions

@@ -4,6 +4,7 @@ Threads would not do: a campaign handles signals, so it needs a main thread.
 """
 
 import concurrent.futures
+import ctypes
 import itertools
 import multiprocessing
 import os
@@ -12,18 +13,21 @@ from collections.abc import Callable, Generator, Iterable
 from typing import Any, TypeVar
 
 from harness.campaign.signals import on_signals
-from harness.campaign.slices import dies_with_its_parent
 from harness.support.building import Failed
 
 Input = TypeVar("Input")
 Output = TypeVar("Output")
+
+PR_SET_PDEATHSIG = 1
 
 _function: Callable[[Any], Any]  # Set in each worker.
 
 
 def _start(make: Callable[[], Callable[[Any], Any]], parent: int) -> None:
     global _function
-    dies_with_its_parent(parent)
+    ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
+    if parent != os.getppid():  # It was killed before that call.
+        os._exit(1)
     for number in (signal.SIGINT, signal.SIGTERM):  # While the worker is idle.
         signal.signal(number, signal.SIG_DFL)
     _function = make()

@@ -37,21 +37,31 @@ def run_tool(name, main):
         sys.exit(130)
 
 
-def run(command, **options):
-    """As subprocess.run with these options. Once all was ended, nothing begins
+def start(command, **options):
+    """As subprocess.Popen, until `forget`. Once all was ended, nothing begins
     any more: KeyboardInterrupt."""
     with _lock:
         if _ending:
             raise KeyboardInterrupt
         process = subprocess.Popen(command, **options)
         _running.add(process)
+    return process
+
+
+def forget(process):
+    with _lock:
+        _running.discard(process)
+
+
+def run(command, **options):
+    """As subprocess.run with these options, in the foreground."""
+    process = start(command, **options)
     try:
         output, errors = process.communicate()
     finally:
         if process.poll() is None:  # Interrupted here.
             end(process)
-        with _lock:
-            _running.discard(process)
+        forget(process)
     return subprocess.CompletedProcess(command, process.returncode, output,
                                        errors)
 

@@ -66,8 +66,9 @@ def flaws(report: Report, inside: bool = True) -> Iterator[str]:
         yield f"it is {'outside' if inside else 'inside'} the fault model"
     if recorded["fingerprints"]:
         yield "it has fingerprints, which every change of the library outdates"
-    if (no_ops > recorded["accepted_no_ops"] if recorded["accepted_no_ops"] is not None
-            else no_ops > recorded["no_ops"] or is_mostly_skipped(report)):
+    if report["why_stale"]:
+        yield f"it is stale: {report['why_stale']}"
+    elif recorded["accepted_no_ops"] is None and is_mostly_skipped(report):
         yield f"{no_ops} of its {recorded['actions']} actions do not apply"
     if lost := [goal for goal in recorded["goals"] if not report["milestones"].get(goal)]:
         yield f"it misses goals that it records: {', '.join(lost)}"
@@ -79,6 +80,5 @@ def why_unfit(report: Report, inside: bool = True,
     recorded = report["recorded"]
     if recorded["actions"] > actions_max and not (is_of_the_node(recorded) or is_of_servers(recorded)):
         return f"it has {recorded['actions']} actions, and the limit is {actions_max}"
-    copy = recorded | {"fingerprints": 0, "goals": [], "no_ops": report["no_ops"],
-                       "accepted_no_ops": None}
-    return next(flaws(report | {"recorded": copy}, inside), None)
+    copy = recorded | {"fingerprints": 0, "goals": [], "accepted_no_ops": None}
+    return next(flaws(report | {"recorded": copy, "why_stale": ""}, inside), None)

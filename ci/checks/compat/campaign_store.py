@@ -13,8 +13,8 @@ def unpack(fixture: pathlib.Path, folder: pathlib.Path) -> None:
 
 
 def report(programs: Programs, store: pathlib.Path) -> dict[str, typing.Any]:
-    programs.expect(0, "ci/campaign", "report", "--store", store, "--program",
-                    programs.path("raftproof"))
+    done = programs.run("ci/campaign", "report", "--store", store, "--program", programs.path("raftproof"))
+    assert done.returncode in (0, 1, 3) and "Traceback" not in done.stderr, done.stderr
     return json.loads((store / "report/report.json").read_text())
 
 

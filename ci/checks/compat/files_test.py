@@ -27,7 +27,7 @@ V3, V4, V5, V6, V7, V8, V9 = (FIXTURES[f"0.{minor}.0"] for minor in range(3, 10)
 
 # Larger models are parsed and started, but not explored to the end.
 STATES_MAX = 80_000
-# The violations of the campaign of 0.3.0, before and after their migration.
+# The violations of the campaign of 0.3.0, before and after a replay.
 NEW_NAMES = {
     "acknowledged_writes_survive-33af8647": "acknowledged_writes_survive-6118b279",
     "match_is_durable-df930780": "match_is_durable-3b86a294",
@@ -117,16 +117,19 @@ class FilesTest(unittest.TestCase):
         campaign_store.unpack(fixture, store)
         self.assertEqual(campaign_store.summary(self.programs, store),
                          campaign_store.stored_summary(fixture))
+        def campaign(code, *words):
+            return self.programs.expect(code, "ci/campaign", *words, "--store", store, "--program",
+                                        self.programs.path("throwing_counter"), cwd=self.scratch)
+
+        search = "--seed", 2, "--jobs", 1, "--steps", 300, *COUNTER_OPTIONS, "--acknowledged"
+        for old in "acknowledged_names.txt", "acknowledged_signatures.txt":
+            self.assertIn("--acknowledge ", campaign(2, *search, fixture / old).stderr)
         # The exception ends most runs, so even an acknowledged one gives no pass.
-        for code, listed in ((3, fixture / "acknowledged_names.txt"),
-                             (3, fixture / "acknowledged_signatures.txt"), (1, "/dev/null")):
-            done = self.programs.expect(
-                code, "ci/campaign", "--program", self.programs.path("throwing_counter"),
-                "--store", store, "--seed", 2, "--jobs", 1, "--steps", 300, *COUNTER_OPTIONS,
-                "--acknowledged", listed, "--json", cwd=self.scratch)
-            self.assertTrue(json.loads(done.stdout)["fell"])
+        for code in 1, 3:
+            campaign(code, *search, "known")
             rows = campaign_store.report(self.programs, store)["falls"]
             self.assertEqual({row["state"] for row in rows}, {"known"})
+            campaign(0, "trace", (fixture / "acknowledged_names.txt").read_text().strip(), "--acknowledge=known")
 
     def test_a_store_of_shards_is_one_campaign(self):
         store, fixture = self.scratch / "store", V7 / "sharded_campaign"
@@ -185,10 +188,6 @@ class FilesTest(unittest.TestCase):
         campaign_store.unpack(fixture, store)
         stored = campaign_store.stored_summary(fixture)
         self.assertGreaterEqual(len(stored["violations"]), 3)
-        if fixture.parent == V3:
-            stored["violations"] = {
-                NEW_NAMES[name]: [times, seed, trace.replace(name, NEW_NAMES[name])]
-                for name, (times, seed, trace) in stored["violations"].items()}
         self.programs.expect(0, "ci/campaign", "merge", "--store", merged, store)
         for folder in (store, merged):
             self.assertEqual(campaign_store.summary(self.programs, folder), stored)
@@ -201,6 +200,9 @@ class FilesTest(unittest.TestCase):
                 self.campaign(0, store, "--seed", 2, "--jobs", 1, "--engines",
                               "swarm", "--runs", 3)
                 grown = campaign_store.summary(self.programs, store)
+                if folder == V3:
+                    violations = {NEW_NAMES[name]: [times, seed, trace.replace(name, NEW_NAMES[name])]
+                                  for name, (times, seed, trace) in violations.items()}
                 self.assertEqual(grown["violations"], violations)
                 self.assertEqual(len(grown["campaigns"]), 2)
                 self.assertFalse((store / "damaged").exists())

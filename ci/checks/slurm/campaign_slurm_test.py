@@ -10,12 +10,12 @@ import unittest
 
 from ci.checks.slurm.fake import FakeSlurm
 from ci.checks.slurm.fixture import Fixture, wait_for
-from harness.campaign import falls, records
+from harness.campaign import records, trace_set
 from harness.campaign.engines.engine import Budget, Engine, Outcome
 from harness.campaign.program import commit
 from harness.campaign.slices import Slice
 from harness.campaign.slurm.task import limits_left
-from harness.campaign.store import Store, story_of
+from harness.campaign.store import Store
 from harness.campaign.tests import fake_fuzzer, fake_raftproof, forked
 
 SHORT = ("--strategy", "calm", "--runs", "50")
@@ -90,9 +90,8 @@ class SlurmTest(Fixture):
         self.assert_kept(stored)
         self.assert_no_seed_repeats()
         store = Store(self.store)
-        (name, record), = store.falls().items()
-        self.assertTrue(story_of(store.exhibits(name)[0]).exists())
-        self.assertEqual(falls.state(record), falls.KNOWN)
+        name, = trace_set.violations(store)
+        self.assertTrue(trace_set.shown(store, name).story)
 
     def test_a_completed_task_that_is_requeued_runs_nothing(self):
         process = self.submit("--slurm", "1", *SHORT)
@@ -187,14 +186,19 @@ class SlurmTest(Fixture):
         run, = Store(self.store).runs().values()
         self.assertEqual(run["build"]["commit"], commit())
 
-    def test_a_trace_that_a_killed_task_did_not_report_is_a_violation(self):
+    def test_a_trace_that_a_killed_task_did_not_report_fails_the_next_campaign(self):
         self.inject_bug()
         process = self.submit("--slurm", "1", *SHORT)
         work = self.submission / "task-1/work/killed"
         records.write_whole(work / "journal", "")
         records.write_whole(work / "slot-0/x.textproto", "seed: 3\nbug: x\n")
         self.run_merge()
-        result = self.result(process, 1, ["not started"])
+        self.result(process, 3, ["not started"])
+        self.use(fake_raftproof.write(self.folder / "rare", bug="x", every=10**9))
+        process = self.submit("--slurm", "1", *SHORT)
+        self.task(1).wait()
+        self.run_merge()
+        result = self.result(process, 1, ["done"])
         self.assertEqual([row["signature"] for row in result["violations"]],
                          ["x: of # and #"])
 

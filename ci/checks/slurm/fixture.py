@@ -11,7 +11,7 @@ import unittest
 from collections.abc import Callable
 from typing import Any
 
-from harness.campaign import records
+from harness.campaign import records, trace_set
 from harness.campaign.merge import doubled
 from harness.campaign.store import Store
 from harness.support.paths import ROOT
@@ -117,7 +117,7 @@ class Fixture(unittest.TestCase):
             for line in slices:
                 self.assertLessEqual(set(line["seen"]), set(store.seen()))
                 for violation in line["fell"]:
-                    self.assertTrue(store.exhibits(violation), violation)
+                    self.assertTrue(trace_set.files_of(store, violation), violation)
 
     def assert_no_seed_repeats(self) -> None:
         """Compares the store with the program's own log."""

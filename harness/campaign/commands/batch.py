@@ -1,20 +1,23 @@
 """The mode `batch`: engines look for falls until the time is over."""
 
+import dataclasses
 import json
 import shutil
 import sys
 
-from harness.campaign import (acknowledged, falls, finish, fix_search, goals,
-                              server, summary, verdict)
-from harness.campaign.begin import begin
+from harness.campaign import finish, goals, records, server, settings, summary, verdict
 from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.commands.opening import open_for_campaign
 from harness.campaign.engines import choose, subjects, table
 from harness.campaign.engines.strategies import SERVER, is_plain, refusal_of
-from harness.campaign.fixes import Status
+from harness.campaign.examination import Examination
 from harness.campaign.progress import Progress, tell
+from harness.campaign.recover import recover
+from harness.campaign.retirement import Retirement
 from harness.campaign.signals import cut_short, on_signals
 from harness.campaign.store import SUBJECT_PLACEHOLDER, Refused, usable_folder
+
+ENDED_EARLY = "an excused violation ended the search early; omit --until-violation"
 
 
 def run_options(options, rest):
@@ -50,47 +53,64 @@ def plan_of(options, words, rows, program, engines):
                 until_violation=options.until_violation, minimizes=not options.no_minimize,
                 options=without_command(words), offered=offered, has_more_engines=has_more,
                 invariants=program.invariants(),
-                settings=fix_search.settings_of(options.rest).set,
-                acknowledged=options.acknowledged.names if options.acknowledged else ())
+                settings=settings.requested_in(options.rest),
+                replayers=[*(engine.name for engine in engines), *[SERVER] * program.has_servers()])
 
 
-def copy_out(store, red, folder):
-    for name in red:
-        for path in store.exhibits(name)[:1]:
-            shutil.copyfile(path, folder / f"{name}{path.suffix}")
+def copy_out(traces, folder):
+    for trace in traces:
+        if trace.path:
+            shutil.copyfile(trace.path, folder / f"{trace.name}{trace.path.suffix}")
 
 
-def conclude(store, program, campaign, options, statuses, judge):
-    """Says what came of it. Returns the exit code."""
-    red = finish.failing(store, campaign, statuses)
+def take_steps(campaign, program, options, judge):
+    """Replays, searches and minimizes. Returns the arguments of Campaign.close."""
+    examination, findings = Examination(campaign, program), campaign.findings
+    retirement, plan, doubts = Retirement(examination), campaign.plan, examination.doubts
+    with records.locked(campaign.store.path / "work/begins"):  # Another one may begin on this store.
+        examination.begin()
+    if options.acknowledged:
+        examination.excuse(options.acknowledged)
+    examination.replay_stored()
+    retirement.search_all()
+    campaign.use(dataclasses.replace(plan, seconds=plan.seconds / 2 + retirement.seconds_left),
+                 examination.engines.values())
+    campaign.run()
     campaign.watch.clear()
+    if campaign.stopped:  # By a signal, or a full disk.
+        return None, doubts
+    has_ended_early = campaign.must_end()
+    # Only now is it known whether its runs leave the fault model. Other campaigns may have added traces.
+    examination.replay_stored()
+    if not options.no_minimize:
+        seen = map(findings.shown, sorted(findings.states, key=lambda name: name not in findings.failing))
+        for name, file in finish.shorten_each(campaign.store, seen, examination.tool_for, campaign.watch.say).items():
+            findings.files[name].add(file)
+    if judge:
+        doubts += judge(examination, options)
+    retirement.search_all()
+    return retirement.finish(), doubts + [ENDED_EARLY] * (has_ended_early and not findings.failing)
+
+
+def conduct(campaign, program, options, judge):
+    """Returns the exit code."""
+    store, results = campaign.store, ()
     try:
-        if not campaign.stopped:  # By a signal, or a full disk.
-            with cut_short(campaign.stop):
-                fix_search.confirm(store, program, campaign, statuses)
-                red = finish.failing(store, campaign, statuses)
-                if not options.no_minimize:
-                    finish.shorten_each(store, program, campaign.engines, red,
-                                        campaign.watch.say)
-                if judge:
-                    red = judge(store, program, options, campaign, statuses, red)
+        with cut_short(campaign.stop):
+            results = take_steps(campaign, program, options, judge)
         if options.out:
-            copy_out(store, red, options.out)
+            copy_out(map(campaign.findings.shown, campaign.findings.failing), options.out)
     except OSError as error:
         campaign.end_by(error)
-    stored = store.falls()
-    run = campaign.close(
-        told=red, excused={name for name, record in stored.items()
-                           if name not in red and falls.state(record) != falls.FIXED},
-        traces_pass={name for name, status in statuses.items()
-                     if name not in stored and status is Status.PASSES})
-    judged = verdict.judge(store, [run], store.runs().values(), own=True)
+    campaign.watch.clear()
+    run = campaign.close(*results)
+    judged = verdict.of_campaign(store, run)
     if options.json:
         lines = [json.dumps({**run, **goals.LeftOut([run]).facts(), "doubts": judged.doubts,
+                             "violations_left_out": judged.left_out,
                              "verdict": judged.word, "sentence": judged.sentence})]
     else:
-        lines = summary.words(store, campaign, run, judged, options.counters,
-                              acknowledged.advice(options.acknowledged))
+        lines = summary.words(store, campaign, run, judged, options.counters, options.acknowledged)
     tell(sys.stdout, *lines)
     return judged.exit_code
 
@@ -105,7 +125,7 @@ def split(words):
 
 def campaign(parser, words, mode, pick, judge=None):
     """A campaign from the command line to its exit code. `pick` chooses engines
-    as choose.choose does. `judge` returns the violations that fail it instead."""
+    as choose.choose does. `judge` may excuse violations, and returns doubts."""
     ours, flags = split(words)
     options, rest = parser.parse_known_args(ours)
     options.flags, options.rest, options.mode = flags, rest, mode
@@ -127,18 +147,15 @@ def campaign(parser, words, mode, pick, judge=None):
             check_run_options(program, rest, options.engines)
         engines = pick(store, program, options, run_options(options, rest),
                        progress.say)
-        early = []  # Signals.
-        statuses = {}
-        with cut_short(early.append):
-            statuses = begin(store, program, engines, progress.say)
+        store.accept_damage()
+        with records.locked(store.path / "work/begins"):
+            for killed in recover(store):
+                progress.say(f"recovered the results of killed campaign {killed}")
         running = Campaign(store, plan_of(options, words, rows, program, engines),
                            engines, program.build, progress)
     except (Refused, choose.Unknown, OSError) as refused:
         print(f"{parser.prog}: {refused}", file=sys.stderr)
         return finish.REFUSED
     progress.say(f"campaign {running.name}, --seed {running.plan.start}")
-    for name in early:
-        running.stop(name)
     with on_signals(running.stop):
-        running.run()
-        return conclude(store, program, running, options, statuses, judge)
+        return conduct(running, program, options, judge)

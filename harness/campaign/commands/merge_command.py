@@ -3,7 +3,7 @@
 import pathlib
 import sys
 
-from harness.campaign import called
+from harness.campaign import called, trace_set
 from harness.campaign.commands.options import add_store
 from harness.campaign.merge import doubled, merge
 from harness.campaign.store import Refused, Store
@@ -35,7 +35,7 @@ def main(words, _):
         return 2
     for line in doubled(store):
         print(line)
-    print(f"{options.store}: {count(len(store.falls()), 'violation')}, "
+    print(f"{options.store}: {count(len(trace_set.violations(store)), 'violation')}, "
           f"{count(len(store.runs()), 'campaign')}, "
           f"{count(len(store.seen()), 'abstract state')}")
     return 0

@@ -6,11 +6,12 @@ import os
 import pathlib
 from collections.abc import Callable
 
-from harness.campaign import attempts, mixed_store, owner, subject_name
+from harness.campaign import attempts, mixed_store, owner, runs, subject_name
 from harness.campaign.build import built_program
 from harness.campaign.merge import merge
 from harness.campaign.program import Program
 from harness.campaign.server import ServerProgram
+from harness.campaign.settings import options_in
 from harness.campaign.store import USUAL, Refused, Store, usable_folder
 from harness.campaign.subject import SubjectProgram
 
@@ -19,10 +20,8 @@ Say = Callable[[str], None]
 
 def open_default_store(program: SubjectProgram, say: Say, read: bool) -> Store:
     """Adds the results that release 0.4.0 kept in a store for each hash."""
-    earlier = subject_name.stores_with_hashes(USUAL, program.implementation)
-    store = Store(subject_name.default_store(USUAL, program.implementation),
-                  say, read and not earlier)
-    for other in earlier:
+    store = Store(subject_name.default_store(USUAL, program.implementation), say, read)
+    for other in () if read else subject_name.stores_with_hashes(USUAL, program.implementation):
         if any(not (store.path / "runs" / run.name).exists()
                for run in other.glob("runs/*.json")):
             merge(store, other)
@@ -33,18 +32,16 @@ def open_default_store(program: SubjectProgram, say: Say, read: bool) -> Store:
 def recorded_program(store: Store) -> str | None:
     """The --program of the last campaign, if that tested a state machine. It is only
     printed, because a store may come from elsewhere."""
-    runs = attempts.to_report(store.runs().values())
-    if not runs or not runs[-1]["build"].get("state_machine"):
+    last = attempts.to_report(store.runs().values())[-1:]
+    if not last or not last[0]["build"].get("state_machine"):
         return None
-    parser = argparse.ArgumentParser(add_help=False, allow_abbrev=False)
-    parser.add_argument("--program", action="append", default=[])
-    named = parser.parse_known_args(runs[-1]["options"])[0].program
+    named = (one[-1] for one in options_in(last[0]["options"]) if one[0] == "--program")
     return next((os.path.join(".", path) for path in named if os.path.isfile(path)), "PROGRAM")
 
 
 def open_for_subject(options: argparse.Namespace, say: Say, read: bool) -> tuple[Store, SubjectProgram]:
     program = SubjectProgram(options.program or built_program(), options)
-    program.require_trace_commands()
+    program.require_this_release()
     store = (open_default_store(program, say, read) if options.store is USUAL
              else Store(options.store, say, read))
     if store.is_writable:
@@ -82,16 +79,16 @@ def separate_machines(path: pathlib.Path, program: Program, say: Say) -> None:
     """Divides a store that several programs have shared. The default one keeps only
     the library's results, and another one those of `program`."""
     def place(machine: str) -> pathlib.Path:
-        if machine == mixed_store.UNNAMED and program.machine:
+        if machine == runs.UNNAMED and program.machine:
             machine = program.machine
         return subject_name.default_store(USUAL if path is USUAL else path / "campaign", machine)
 
     if not (path / "format").exists() or owner.is_claimed(path):
         return
-    programs = mixed_store.programs_in(path)
+    programs = mixed_store.programs_in(store := Store(path, say))
     if path is USUAL or (len(programs) > 1 and (program.machine or mixed_store.LIBRARY) in programs):
         keeps = None if path is USUAL or mixed_store.LIBRARY in programs else program.machine
-        mixed_store.separate(Store(path, say), program, keeps, place)
+        mixed_store.separate(store, keeps, place)
 
 
 def open_for_campaign(options: argparse.Namespace, say: Say) -> tuple[Store, Program]:
@@ -104,7 +101,7 @@ def open_for_campaign(options: argparse.Namespace, say: Say) -> tuple[Store, Pro
     if options.store is not USUAL:
         usable_folder(options.store)  # Before a long build.
     program = Program(options.program or built_program())
-    program.require_trace_commands()
+    program.require_this_release()
     separate_machines(options.store, program, say)
     default = subject_name.default_store(USUAL, program.machine) if program.machine else USUAL
     store = Store(default if options.store is USUAL else options.store, say)
@@ -128,15 +125,17 @@ def default_store_of(program: pathlib.Path | None) -> pathlib.Path:
     return USUAL
 
 
-def open_to_read(options: argparse.Namespace, say: Say) -> tuple[Store, Program | None]:
+def open_existing(options: argparse.Namespace, say: Say, read: bool = True) -> tuple[Store, Program | None]:
     """Starts the subject of the command line, if any. Raises Refused or OSError."""
-    if getattr(options, "server", None) is not None:
-        return open_for_server(options, say, read=True)
+    if options.server is not None:
+        return open_for_server(options, say, read)
     if options.subject is not None:
-        return open_for_subject(options, say, read=True)
+        return open_for_subject(options, say, read)
     refuse_options_of_subjects(options)
     path = default_store_of(options.program) if options.store is USUAL else options.store
-    store = Store(path, say, read=True)
+    if not (path / "format").exists():
+        raise Refused(f"{path}: not a campaign store")
+    store = Store(path, say, read)
     store.program = named_program(options) or recorded_program(store)
     if options.store is USUAL:
         store.default = path

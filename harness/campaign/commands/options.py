@@ -6,7 +6,7 @@ import pathlib
 import re
 
 from harness.campaign import called
-from harness.campaign.acknowledged import Acknowledged
+from harness.campaign.acknowledged import folder_of
 from harness.campaign.store import USUAL
 from harness.campaign.subject import add_subject
 from harness.support import units
@@ -16,12 +16,13 @@ DETAILS = f"""Other options go to the simulator, and `{called.CAMPAIGN} run
 --help-all` lists them. Arguments after `--` go to libFuzzer."""
 EXIT_CODES = """\
 Exit codes:
-    0    every violation is fixed or acknowledged
-    1    a violation that is neither
+    0    no violation, or only acknowledged ones
+    1    a violation, in the search or in the replay of a stored trace
     2    bad usage or input
     3    inconclusive: the campaign was interrupted, an engine failed, the
-         disk was full, the store was damaged, a required coverage goal was
-         not reached, or known violations ended most runs
+         disk was full, the store was damaged, a stored trace is stale, a
+         required coverage goal was not reached, or known violations ended
+         most runs
     130  interrupted before the campaign started"""
 
 
@@ -66,7 +67,7 @@ def add_program(parser, of="raftproof"):
 def add_build(parser):
     parser.add_argument("--build", metavar="COMMAND",
                         help="the shell command that builds --program or --subject; it "
-                        "runs in a copy of your repository at each commit")
+                        "runs in a clone of your repository at each commit")
 
 
 def add_minimize_for(parser):
@@ -110,10 +111,10 @@ def parser_of_campaigns(description, common="", usual="1m"):
     parser.add_argument("--actions", type=units.count, default=0, metavar="N",
                         help="stop after about N actions, like 20M")
     parser.add_argument("--until-violation", action="store_true",
-                        help="stop at the first violation, even a known one")
-    parser.add_argument("--acknowledged", type=Acknowledged, metavar="FILE",
-                        help="do not fail on the violations whose name or "
-                        "signature is on a line of FILE")
+                        help="stop at the first violation that is not acknowledged")
+    parser.add_argument("--acknowledged", type=folder_of, metavar="DIR",
+                        help="excuse the signature of each trace in DIR while that "
+                        "trace fails with it; `trace --acknowledge` adds one")
     parser.add_argument("--no-minimize", action="store_true",
                         help="do not minimize failing traces")
     parser.add_argument("--counters", action="store_true",

@@ -1,21 +1,21 @@
 """The mode `pr`: ten minutes for a change, spent where it is."""
 
+import collections
 import functools
 import pathlib
 import re
-import subprocess
 
-from harness.campaign import bisect, called, coverage, frequency
-from harness.campaign.bisect import git
-from harness.campaign.build import RAFTPROOF, SERVER_SIMULATION, require_checkout
+from harness.campaign import bisect, called, coverage, falls, frequency, git, seeds, trace_set
+from harness.campaign.build import require_checkout
 from harness.campaign.commands import batch
 from harness.campaign.commands.options import add_build, parser_of_campaigns
 from harness.campaign.engines import choose, table
 from harness.campaign.engines.strategies import GUIDED, MIXED, NODE, strategies_of
-from harness.campaign.fixes import Status
+from harness.campaign.settings import settings_in
 from harness.campaign.shares import weights_of
 from harness.campaign.store import Refused
 from harness.campaign.wording import count
+from harness.support.paths import ROOT
 
 SECONDS = 600
 NEAR_PERCENT, FAR_PERCENT, NODE_PERCENT = 65, 10, 25  # Of the time.
@@ -30,9 +30,9 @@ fuzz targets are not built. The threaded node keeps at least a quarter of the
 time.
 
 A violation that occurs with the change fails the campaign unless it is
-acknowledged or reproduces on the merge base. Those fail it if the change has
-them more often than the merge base, in equally many runs (p < 0.01). The merge
-base is built only for these checks.
+acknowledged or its trace fails on the merge base with the same signature.
+Those fail it if the change has them more often than the merge base, in equally
+many runs (p < 0.01). The merge base is built in a clone, only for these checks.
 
 For a state machine or a subject, name the earlier version with --base-program
 or --base-subject. With --build, the merge base of your repository is built."""
@@ -44,20 +44,17 @@ def changed_lines(diff):
     Where lines were only taken out, those beside them count."""
     found, path = [], None
     for line in diff.splitlines():
-        if line.startswith("+++ "):
-            path = line[4:].removeprefix("b/")
+        if line.startswith(("+++ b/", "+++ /dev/null")):
+            path = line.removeprefix("+++ b/").rstrip("\t")
         elif hunk := HUNK.match(line):
             first, count = int(hunk[1]), int(hunk[2] or 1)
             found.append((path, first, first + max(count, 1) - 1))
     return found
 
 
-def merge_base(options):
+def merge_base(repository, base):
     """Raises Refused if there is none."""
-    try:
-        return git("merge-base", options.base, "HEAD", cwd=bisect.repository_of(options))
-    except subprocess.CalledProcessError as failed:
-        raise Refused(f"--base {options.base}: {failed.stderr.strip()}")
+    return git.run(repository, "merge-base", git.commit_of(repository, base), "HEAD")
 
 
 def base_of(options):
@@ -70,7 +67,8 @@ def base_of(options):
         return "", bisect.GivenBase(options)
     if not options.build:
         require_checkout("this mode without --base-program, --base-subject or --build")
-    return merge_base(options), bisect.tree_for(options)
+    tree = bisect.tree_for(options)
+    return merge_base(tree.repository, options.base), tree
 
 
 def favor(engines, near):
@@ -90,7 +88,8 @@ def pick(store, program, options, run_options, say):
         return engines
     if program.machine:
         raise Refused("a state machine needs --base-program or --build")
-    changed = changed_lines(git("diff", "-U0", merge_base(options)))
+    # Unlike `git diff`, this command does not follow the user's settings.
+    changed = changed_lines(git.run(ROOT, "diff-index", "-U0", merge_base(ROOT, options.base)))
     record = store.coverage()
     if record is None:
         say(f"the store has no coverage data (run `{called.CAMPAIGN} "
@@ -114,52 +113,79 @@ def pick(store, program, options, run_options, say):
     return engines
 
 
-def not_on_the_base(store, tree, commit, program, red, say):
-    """Leaves out the violations that the merge base has, too."""
-    shown = {name: store.exhibits(name)[0] for name in red
-             if store.exhibits(name)}
-    old = []
-    for name, path in shown.items():
+def failed_traces(findings, name):
+    """Those outside the fault model say nothing about a failure inside it."""
+    stored = trace_set.traces(findings.store, name, trace_set.record_of(findings.store, name))
+    failed = [one for one in stored if one.file in findings.files[name]] or [findings.shown(name)]
+    return [one for one in failed if one.origin["inside"]] or failed
+
+
+def excuse_those_of_the_base(tree, commit, names, findings, say):
+    for name in sorted(names):
         try:
-            if bisect.falls_at(tree, commit, red[name], path, program):
-                old.append(name)
+            if bisect.falls_at(tree, commit, traces := failed_traces(findings, name)):
+                findings.failing.remove(name)
+                findings.states[name], findings.excuses[name] = falls.KNOWN, traces[0].origin["inside"]
                 say(f"{name}: also reproduces on the merge base")
         except bisect.Unbuilt as unbuilt:
             say(f"{name} counts as new because it cannot be checked "
                 f"on the merge base: {unbuilt}")
-    return {name: row for name, row in red.items() if name not in old}
 
 
-def worsened(store, tree, commit, program, options, campaign, red):
-    """The other violations that the campaign saw and the change has more often."""
-    say, stored = campaign.watch.say, store.falls()
-    given = ["--seed", str(campaign.plan.start), *options.rest]
-    known = {name: frequency.options_for(store, program, name, given)
-             for name, record in stored.items() if name in campaign.fallen
-             and name not in red and record["kind"] == "schedule"}
-    if not known:
-        return {}
-    try:
-        base = bisect.program_at(tree, commit, RAFTPROOF)
-        if any(program.needs_servers(word) for words in known.values() for word in words):
-            bisect.program_at(tree, commit, SERVER_SIMULATION)
-    except bisect.Unbuilt as unbuilt:
-        say(f"their frequencies are not compared: {unbuilt}")
-        return {}
-    return {name: stored[name] for name in frequency.more_frequent(
-        base, program, known, options.seconds / 10, say)}
+def searches_of(examination, options):
+    """The excused violations, by the engines and settings that found them. No search has
+    found the trace of an acknowledgement, so it gets the campaign's own."""
+    findings, rows = examination.findings, frequency.rows_of(examination.program)
+    searches = collections.defaultdict(dict)
+    for name in sorted(findings.states.keys() - findings.failing):
+        traces = failed_traces(findings, name)
+        found = {one.origin["engine"]: one.origin["settings"] for one in traces if one.origin["engine"]}
+        found = found or {engine: options.rest for engine in list(examination.engines)[:1]}
+        for engine, words in found.items():
+            if engine in rows:
+                searches[engine, *settings_in(words)][name] = traces[0]
+            else:
+                examination.say(f"{name}: its frequency is not compared, because {engine} has no runs to count")
+    return searches
 
 
-def judge(commit, tree, store, program, options, campaign, statuses, red):
-    """The violations that the change has brought, or made more frequent."""
-    red = {name: record for name, record in red.items()
-           if name in campaign.fallen or statuses.get(name) is Status.FAILS}
-    if not red and not campaign.fallen:
-        return {}
-    campaign.watch.say("comparing with the merge base ...")
+def fail_the_more_frequent(tree, commit, examination, options):
+    """Yields a doubt for each comparison that could not take place."""
+    campaign = examination.campaign
+    first = seeds.take_block(campaign.store, campaign.plan.start, campaign.plan.shard[0])
+    for (engine, *settings), traces in searches_of(examination, options).items():
+        try:
+            base = bisect.tool_at(tree, commit, next(iter(traces.values())))
+            (runs_before, before), (runs, after) = frequency.compare(
+                base, examination.program, engine, settings, first, options.seconds / 10)
+            if not runs:
+                raise bisect.Unbuilt(f"the engine {engine} failed on one of the commits")
+        except bisect.Unbuilt as unbuilt:
+            yield f"the frequency of {', '.join(traces)} is not compared: {unbuilt}"
+            continue
+        for name in traces:
+            old, new = min(before[name], runs_before), min(after[name], runs)
+            p = frequency.p_value(old, runs_before, new, runs)
+            examination.say(f"{name}: in {new:,} of {runs:,} runs of {engine}, and in {old:,} of "
+                            f"{runs_before:,} on the merge base (p = {p:.2g})")
+            if p < frequency.SIGNIFICANCE:
+                examination.findings.failing.add(name)
+
+
+def judge(commit, tree, examination, options):
+    """Leaves as failing what the change has brought, or made more frequent. Returns doubts."""
+    findings = examination.findings
+    if not findings.states:
+        return []
+    examination.say("comparing with the merge base ...")
     with tree:
-        red = not_on_the_base(store, tree, commit, program, red, campaign.watch.say)
-        return red | worsened(store, tree, commit, program, options, campaign, red)
+        compared = set()
+        # The other traces of an excused violation are yet to be replayed, and may show more.
+        while names := findings.failing - compared:
+            compared |= names
+            excuse_those_of_the_base(tree, commit, names, findings, examination.say)
+            examination.replay_stored()
+        return list(fail_the_more_frequent(tree, commit, examination, options))
 
 
 def main(words, _):

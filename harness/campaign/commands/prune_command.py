@@ -3,7 +3,7 @@
 import sys
 import time
 
-from harness.campaign import attempts, called, losses
+from harness.campaign import called, seeds, trace_set
 from harness.campaign.build import built_program
 from harness.campaign.commands.options import (add_program, add_store,
                                                at_least_one)
@@ -17,7 +17,7 @@ from harness.support import units
 from harness.support.command_line import Parser
 from harness.support.installation import HAS_CHECKOUT, needs_checkout
 
-DESCRIPTION = f"""Minimizes the fuzz corpus and deletes old campaign records.
+DESCRIPTION = f"""Minimizes the fuzz corpus, and deletes old campaign records and surplus traces.
 
     {called.CAMPAIGN} prune --days 30
 
@@ -41,15 +41,12 @@ def kept_targets(store):
 def forget_campaigns(store, days):
     """Removes the records of campaigns that ended so long ago. What fell and
     what was seen stays; seeds are drawn from so many that none comes twice."""
-    stored, violations = store.runs(), store.falls()
-    # A record may be all that is left of a violation.
-    latest = attempts.to_report(stored.values())[-1:]
-    lost = {name for name in losses.lost_in(store, stored.values(), violations)
-            if not any(losses.is_settled(name, violations.get(name), run) for run in latest)}
-    old = [name for name, run in stored.items()
-           if run["ended"] < time.time() - days * 86400 and not lost & losses.names_in(run)]
-    for name in old:
-        (store.path / f"runs/{name}.json").unlink(missing_ok=True)
+    stored = store.runs()
+    old = {name for name, run in stored.items() if run["ended"] < time.time() - days * 86400}
+    windows = {name: seeds.path_of(run["start"], run["shard"][0]) for name, run in stored.items()}
+    unused = {windows[name] for name in old} - {windows[name] for name in stored.keys() - old}
+    for path in *(f"runs/{name}.json" for name in old), *unused:
+        (store.path / path).unlink(missing_ok=True)
     return len(old)
 
 
@@ -77,6 +74,8 @@ def main(words, _):
     options = parser.parse_args(words)
     try:
         store = Store(options.store)
+        for name in trace_set.violations(store):
+            trace_set.trim(store, name)
         deleted = forget_campaigns(store, options.days)
         print(f"deleted {count(deleted, 'campaign record')} older than "
               f"{count(options.days, 'day')}")

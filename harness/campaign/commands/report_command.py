@@ -6,15 +6,15 @@ import pathlib
 import sys
 
 from harness.campaign import called, records, server, subject, wording
-from harness.campaign.commands.opening import open_to_read
+from harness.campaign.commands.opening import open_existing
 from harness.campaign.commands.options import add_program, add_store
 from harness.campaign.report.junit import junit
 from harness.campaign.report.markdown import markdown
 from harness.campaign.report.overview import overview
 from harness.campaign.report.page import page
-from harness.campaign.report.pages import add_pages
+from harness.campaign.report.pages import add_pages, folder_for
 from harness.campaign.report.sarif import sarif
-from harness.campaign.store import Refused, usable_folder
+from harness.campaign.store import Refused
 from harness.support.command_line import Parser
 
 FORMS = {"report.html": page, "report.md": markdown, "report.xml": junit,
@@ -25,11 +25,10 @@ DESCRIPTION = f"""Writes {', '.join(FORMS)}.
     {called.CAMPAIGN} report --out report
 
 The report covers every campaign of the CI run, or outside CI the last one, and
-every violation in the store. Each failing violation also gets its trace or fuzz input, and
-each trace an HTML page. If $GITHUB_STEP_SUMMARY is set, the Markdown is appended
+every violation in the store. Each violation also gets its trace or fuzz input, and
+one that is not fixed an HTML page. If $GITHUB_STEP_SUMMARY is set, the Markdown is appended
 to that file."""
-EXIT_CODES = """Exit codes: 0 the report was written, whatever its result; 2 bad
-usage or input."""
+EXIT_CODES = """Exit codes: 0 passed, 1 failed, 2 bad usage or input, 3 inconclusive."""
 
 
 def write_forms(view, folder):
@@ -37,10 +36,9 @@ def write_forms(view, folder):
         records.write_whole(folder / name, form(view))
 
 
-def write_report(store, folder, program, say):
+def write_report(store, folder, program, say, night=None):
     """Writes the report in every format. Returns its overview."""
-    usable_folder(folder)
-    view = overview(store)
+    view = overview(store, night)
     add_pages(store, view["falls"], folder, program, say)
     write_forms(view, folder)
     return view
@@ -60,10 +58,8 @@ def main(words, _):
         print(line, file=sys.stderr)
 
     try:
-        store, program = open_to_read(options, say)
-        if not options.out and not store.is_writable:
-            raise Refused(f"{store.shown} is read-only; name a folder for the report with --out")
-        folder = options.out or store.path / "report"
+        store, program = open_existing(options, say)
+        folder = folder_for(store, options.out)
         view = write_report(store, folder, program or options.program, say)
         if summary := os.environ.get("GITHUB_STEP_SUMMARY"):
             with open(summary, "a") as file:
@@ -71,5 +67,5 @@ def main(words, _):
     except (Refused, OSError) as refused:
         print(f"{called.CAMPAIGN} report: {refused}", file=sys.stderr)
         return 2
-    print(f"{wording.result(view)}\n{folder / 'report.html'}")
-    return 0
+    print(f"{folder / 'report.html'}\n{wording.result(view)}")
+    return view["exit_code"]

@@ -1,132 +1,105 @@
 """The mode `trace`: one fall, and what can be done with it."""
 
-import itertools
+import datetime
 import pathlib
-import subprocess
 import sys
 
-from harness.campaign import (attempts, bisect, called, failure, falls, finish,
-                              owner, promote, server, subject)
-from harness.campaign.build import built_program, require_checkout
-from harness.campaign.commands.opening import open_to_read
+from harness.campaign import (acknowledged, attempts, bisect, called, failure, falls,
+                              finish, git, owner, promote, server, subject, trace_set)
+from harness.campaign.build import built, built_program, require_checkout
+from harness.campaign.commands.opening import open_existing
 from harness.campaign.commands.options import (add_build, add_minimize_for,
                                                add_program, add_store)
-from harness.campaign.engines import targets
+from harness.campaign.engines import declared_properties, targets
+from harness.campaign.engines.engine import Unchecked
 from harness.campaign.engines.fuzzers import Fuzzer
+from harness.campaign.engines.unit_properties import UnitProperties
 from harness.campaign.program import Program
-from harness.campaign.report import overview
-from harness.campaign.store import Refused, usable_folder
+from harness.campaign.report import overview, pages
+from harness.campaign.store import Refused
 from harness.support.command_line import Parser
 
 DESCRIPTION = f"""Prints the history of a violation, replays its shortest trace or
 fuzz input on the current build, and writes an HTML page of the trace.
 
     {called.CAMPAIGN} trace election_safety --minimize
-    {called.CAMPAIGN} trace election_safety --bisect v0.8.0"""
+    {called.CAMPAIGN} trace election_safety --acknowledge acknowledged
+    {called.CAMPAIGN} trace election_safety --bisect v0.10.0"""
 EXIT_CODES = """Exit codes: 0 success, whether or not the violation reproduces; 2
 bad usage or input."""
 
 
 def find(store, beginning):
-    """The one fall of this name. Raises Refused."""
-    known = store.falls()
-    found = [name for name, record in known.items() if any(
-        each.startswith(beginning)
-        for each in (name, *falls.former_names(record)))]
-    if beginning in known:
-        found = [beginning]
+    """The name of the one fall that begins so. Raises Refused."""
+    known = trace_set.violations(store)
+    found = [beginning] if beginning in known else [
+        name for name, record in known.items()
+        if any(each.startswith(beginning) for each in (name, *falls.former_names(record)))]
     if len(found) != 1:
         what = "several violations match" if found else "no violation matches"
         raise Refused(f"{what} '{beginning}'; " + (
             f"choose from {', '.join(found or known)}" if known
             else "the store has none"))
-    return found[0], known[found[0]]
+    return found[0]
 
 
-def tell(store, name, record):
-    night = attempts.to_report(store.runs().values())
-    row = overview.row_of_fall(store, name, record, night)
+def tell(store, name):
+    """Returns its traces, first the one that the last campaigns showed."""
+    stored = store.runs().values()
+    night = attempts.to_report(stored)
+    trace = failure.shown_in(store, name, night)
+    row = overview.row_of_fall(store, trace, night, stored)
     print(f"{row['heading']}:\n{row['account']}\n\n{overview.history_of(row)}")
-    if failure.is_short(row["command"]):
+    if row["command"] and failure.is_short(row["command"]):
         print(f"First run: {row['command']}")
+    return trace_set.traces(store, name, trace.record, [trace.file])
 
 
-def show(store, program, name, trace, out):
-    """Replays it, and writes a page about it."""
-    print(f"Replaying {trace}")
-    sys.stdout.flush()
-    program.called = store.program or program.called
-    program.run("replay", trace)
-    if not out and not store.is_writable:
-        print(f"{store.shown} is read-only; to write the trace's page, name a folder with --out")
+def show(store, tool, trace, out):
+    """Replays it, and writes a page about a schedule."""
+    print(f"Replaying {trace.path}", flush=True)
+    if trace.record["kind"] != "schedule":
+        fell = tool.falls_with(trace.path)
+        print(fell.evidence if fell else "The failure does not reproduce.")
         return
-    page = (out or store.path / "report") / f"{name}{program.page_suffix}"
-    usable_folder(page.parent)
-    program.run("view", trace, "--html", page)
+    tool.called = store.program or tool.called
+    tool.run("replay", trace.path, shown=("stdout", "stderr"))
+    try:
+        folder = pages.folder_for(store, out)
+    except Refused as refused:
+        print(f"The trace's page is not written: {refused}")
+        return
+    pages.write_page(store, tool, pages.copy_trace(trace, folder), shown=("stdout", "stderr"))
 
 
-def show_input(fuzzer, path):
-    """Replays it."""
-    ran = fuzzer.replay(path)
-    print(f"Replaying {path}")
-    print(ran.errors if ran.code else "The failure does not reproduce.")
-
-
-def fuzzer_of(store, record, program):
-    """The target of an input, with a build that sees it fall. Raises
-    Refused."""
-    require_checkout("replaying the input of a fuzz target")
-    name, labels = targets.replayer_of(record), targets.targets()
-    if targets.target_of(name) not in labels:
+def tool_of(store, trace, program):
+    """What replays a trace: `program`, or else a new build. Raises Refused."""
+    kind, name = trace.record["kind"], targets.replayer_of(trace.origin["engine"])
+    if kind not in ("input", "property"):
+        tool = Program(program or built_program())
+        tool.require_this_release()
+        return tool
+    require_checkout(f"replaying the {'input of a fuzz target' if kind == 'input' else 'seed of a property'}")
+    if kind == "property":
+        labels = {trace.record["signature"].partition(": ")[2]} & set(declared_properties.labels_of(name))
+        return UnitProperties(name, dict(zip(labels, built("", *labels) if labels else ())))
+    if targets.target_of(name) not in (labels := targets.targets()):
         raise Refused(f"the fuzz target {name} does not exist")
-    binary = program or targets.build_them([name], labels)[name]
-    return Fuzzer(name, binary, store, None)
+    return Fuzzer(name, program or targets.build_them([name], labels)[name], store, None)
 
 
-def blame(commits, falls_at):
-    """Where it began, in words. The first of `commits` is said to be good,
-    which is tried before the one after it is blamed."""
-    unknown = set()
-
-    def ask(commit):
-        try:
-            fell = falls_at(commit)
-        except bisect.Unbuilt as why:
-            print(f"{commit[:12]} skipped: {why}", flush=True)
-            unknown.add(commit)
-            raise
-        print(f"{commit[:12]} {'fails' if fell else 'passes'}", flush=True)
-        return fell
-
-    found = bisect.first_bad(commits, ask)
-    if found is None:
-        return f"the violation does not reproduce at {commits[-1]}"
-    if found == commits[0]:
-        return (f"the violation already reproduces at {found}; give --bisect "
-                "an earlier commit")
-    before = itertools.takewhile(lambda commit: commit in unknown,
-                                 reversed(commits[:commits.index(found)]))
-    return f"first bad commit: {' or '.join((found, *before))}"
-
-
-def bisect_it(tool, record, path, options):
+def bisect_it(traces, options):
     """Raises Refused."""
-    if record["kind"] == "schedule" and not options.build:
-        tool.require_trace_commands()  # The trace decides which program is built.
-    repository = bisect.repository_of(options)
-    commits = bisect.commits_between(options.good, options.bad, repository)
-    if not commits:
-        raise Refused(f"{options.bad} has no commits after {options.good}")
-    with bisect.tree_for(options) as tree:
-        return blame(
-            [bisect.git("rev-parse", f"{options.good}^{{commit}}", cwd=repository), *commits],
-            lambda commit: bisect.falls_at(tree, commit, record, path, tool))
+    tree = bisect.tree_for(options)
+    commits = git.commits_between(tree.repository, options.good, options.bad)
+    with tree:
+        return bisect.blame(commits, lambda commit: bisect.falls_at(tree, commit, traces))
 
 
 def parse_options(words):
     parser = Parser(f"{called.CAMPAIGN} trace", DESCRIPTION, epilog=EXIT_CODES,
-                    common="--store --program --subject --out --minimize "
-                           "--bisect --build --promote --as")
+                    common="--store --program --subject --out --minimize --acknowledge "
+                           "--retire --bisect --build --promote")
     parser.add_argument("name", help="the name of a violation, or a unique "
                         "prefix of it")
     add_store(parser)
@@ -139,13 +112,21 @@ def parse_options(words):
                         "report/ in the store)")
     parser.add_argument("--minimize", action="store_true",
                         help="minimize the trace or input first")
-    parser.add_argument("--bisect", dest="good", metavar="COMMIT",
+    action = parser.add_mutually_exclusive_group()
+    action.add_argument("--acknowledge", type=acknowledged.folder_of, metavar="DIR",
+                        help="write a failing trace to DIR, the folder of --acknowledged")
+    parser.add_argument("--until", type=datetime.date.fromisoformat, metavar="YYYY-MM-DD",
+                        help="the last day on which a flaky violation is acknowledged "
+                        f"(default: in {acknowledged.FLAKY_DAYS} days)")
+    action.add_argument("--retire", action="store_true",
+                        help="declare that the violation is gone, although its traces are stale")
+    action.add_argument("--bisect", dest="good", metavar="COMMIT",
                         help="find the commit that introduced the violation, "
                         "given an earlier good commit")
     add_build(parser)
     parser.add_argument("--bad", default="HEAD", metavar="COMMIT",
                         help="a bad commit, for --bisect (default: HEAD)")
-    parser.add_argument("--promote", action="store_true",
+    action.add_argument("--promote", action="store_true",
                         help="save the trace or input of a fixed violation as "
                         "a regression test")
     parser.add_argument("--as", dest="as_name", metavar="NAME",
@@ -153,60 +134,70 @@ def parse_options(words):
     return parser.parse_args(words)
 
 
-def work(options):
+def check_options(options):
     if options.build and not (options.good and (options.program or options.subject)):
         raise Refused("--build needs --bisect, and the --program or --subject that it builds")
+    if options.until and not options.acknowledge:
+        raise Refused("--until needs --acknowledge")
     if options.promote or (options.good and not options.build):
         require_checkout("--promote" if options.promote else "--bisect without --build")
-    store, tool = open_to_read(options, print)
-    if (tested := (store.subject(), owner.machine_of(store.path))) != (None, None):
+
+
+def check_store(store, options):
+    if (tested := (store.subject(), owner.machine_of(store))) != (None, None):
         if options.promote:
             raise Refused(f"--promote is for Raftproof's own library, not for {owner.describe(*tested)}")
         if options.good and store.has_server():
             raise Refused(f"--bisect is not available for {owner.describe(*tested)}")
         if options.good and not options.build:
             raise Refused(f"--bisect needs --build for {owner.describe(*tested)}")
-    name, record = find(store, options.name)
-    tell(store, name, record)
-    if not store.exhibits(name):
-        if options.minimize or options.promote or options.good:
+
+
+def work(options):
+    check_options(options)
+    store, tool = open_existing(options, print, read=not (options.minimize or options.retire))
+    check_store(store, options)
+    name = find(store, options.name)
+    if options.retire:
+        for trace in trace_set.traces(store, name, trace_set.record_of(store, name)):
+            trace_set.mark(store, name, trace.file)
+        print(f"{name} is retired. Its traces still fail a campaign on which they fail.")
+        return
+    trace = (traces := tell(store, name))[0]
+    needs_trace = options.minimize or options.promote or options.good
+    if not trace.path:
+        if needs_trace:
             raise Refused(f"{name} has no trace or input to replay")
-        return finish.GOOD
-    if store.subject() and not tool:
+    elif store.subject() and not tool:
         what, option = ("description", "--server") if store.has_server() else ("adapter", "--subject")
         raise Refused(f"to replay the trace, name the {what} of {owner.describe(store.subject())} with {option}")
-    if store.program and not options.program:
+    elif store.program and not options.program:
         advice = "to replay the trace, name the state machine's program with --program"
-        if options.minimize or options.promote or options.good:
+        if needs_trace or options.acknowledge:
             raise Refused(advice)
         print(advice, file=sys.stderr)
-        return finish.GOOD
-    is_input = record["kind"] == "input"
-    tool = (fuzzer_of(store, record, options.program) if is_input else
-            tool or Program(options.program or built_program()))
-    if options.minimize:
-        if not store.is_writable:
-            raise Refused(f"{store.shown} is read-only, so it cannot keep a minimized trace")
-        finish.shorten(store, tool, name, record)
-    path = store.exhibits(name)[0]
-    if options.promote:
-        promoted = promote.promote_input if is_input else promote.promote_trace
-        print(promoted(tool, path, options.as_name or promote.name_for(name)))
+        return
+    elif options.minimize or not options.good:
+        tool = tool or tool_of(store, trace, options.program)
+    if options.minimize and trace.record["kind"] != "property":
+        trace = (traces := trace_set.traces(store, name, trace.record, [finish.shorten(store, tool, trace)]))[0]
+    if options.acknowledge:
+        print(f"Commit {acknowledged.write(options.acknowledge, tool, traces, options.until)}")
+    elif options.promote:
+        promoted = {"input": promote.promote_input, "schedule": promote.promote_trace}.get(trace.record["kind"])
+        if not promoted:
+            raise Refused("a property is a test already")
+        print(promoted(tool, trace.path, options.as_name or promote.name_for(name)))
     elif options.good:
-        print(bisect_it(tool, record, path, options))
-    elif is_input:
-        show_input(tool, path)
-    else:
-        show(store, tool, name, path, options.out)
-    return finish.GOOD
+        print(bisect_it([one for one in traces if one.path], options))
+    elif trace.path:
+        show(store, tool, trace, options.out)
 
 
 def main(words, _):
     try:
-        return work(parse_options(words))
-    except (Refused, promote.Unfit, bisect.Unbuilt, OSError) as refused:
+        work(parse_options(words))
+    except (Refused, promote.Unfit, bisect.Unbuilt, Unchecked, OSError) as refused:
         print(f"{called.CAMPAIGN} trace: {refused}", file=sys.stderr)
-    except subprocess.CalledProcessError as failed:
-        print(f"{called.CAMPAIGN} trace: {failed.stderr.strip()}",
-              file=sys.stderr)
-    return finish.REFUSED
+        return finish.REFUSED
+    return finish.GOOD

@@ -10,7 +10,6 @@ from harness.campaign import records
 from harness.campaign.engines.engine import Engine, Fell, Outcome, last_words
 from harness.campaign.engines.fuzzers import signature_of
 from harness.campaign.engines.targets import target_of
-from harness.campaign.program import build_of
 from harness.campaign.store import Refused
 from harness.support import oss_fuzz
 from harness.support.paths import ROOT
@@ -49,7 +48,6 @@ class Afl(Engine):
     def __init__(self, name, binary, store):
         self.name, self.binary, self.store = name, binary, store
         self.target = target_of(name)
-        self.build = build_of(binary)
 
     def inputs(self, folder):
         """All inputs in one folder, as AFL++ wants them: it follows no link."""
@@ -67,13 +65,13 @@ class Afl(Engine):
                 "-s", str(budget.small_seed()), "-t", "5000+", "-m", "none",
                 "--", str(self.binary)]
 
-    def outcome(self, budget, folder, code):
+    def outcome(self, budget, folder, ran):
         found = folder / f"afl-{self.target}/default"
         end = budget.seeds[0] + 1
         if not (found / "fuzzer_stats").exists():
-            words = last_words(folder)
+            words = last_words(ran)
             return Outcome(end=end, died=words, falls=[Fell(
-                f"{self.name}: ended with {code}", "died", True,
+                f"{self.name}: ended with {ran.code}", "died", True,
                 budget.seeds[0], self.name, words, replays=False)])
         count = {name: int(value) for name, value in STATISTIC.findall(
             (found / "fuzzer_stats").read_text())}
@@ -88,10 +86,6 @@ class Afl(Engine):
             if ",orig:" not in path.name:
                 self.store.add_input(self.target, path.read_bytes())
 
-    def signature_under(self, path):
-        """What falls under an input now; None if nothing does."""
-        return self.death(path)[0]
-
     def death(self, path):
         """The signature and the last words of a run with an input."""
         ran = call(self.binary, path, seconds=60)
@@ -100,7 +94,7 @@ class Afl(Engine):
         return signature_of(self.target, ran.errors), ran.errors[-4000:]
 
     def falls_with(self, path):
-        return self.fell(path) if self.signature_under(path) else None
+        return self.fell(path) if self.death(path)[0] else None
 
     def fell(self, path):
         signature, words = self.death(path)

@@ -11,7 +11,7 @@ import pathlib
 import signal
 from typing import Any
 
-from harness.campaign import called, seeds
+from harness.campaign import seeds
 from harness.campaign.program import last_json
 
 INTERRUPTED = "the search was interrupted"  # The reason in a search's record.
@@ -26,6 +26,7 @@ class Budget:
     seeds: list    # [first, end): no other slice has any of them.
     actions: int = 0  # 0: no limit.
     until_violation: bool = False  # So that the campaign can report it at once.
+    known: tuple = ()  # The signatures that the campaign has seen.
 
     def small_seed(self):
         """For engines that take 32 bits and draw one themselves if it is 0.
@@ -51,21 +52,26 @@ class Fell:
     in_calls: int = 0        # How many of `times` were runs of calls alone.
 
 
+class Unchecked(Exception):
+    """An engine lacks the check that a trace has violated."""
+
+
 def is_black_box(program, violation):
     """Only a subject's violations have levels."""
     return "subject" in program.build and violation.get("level") == "black-box"
 
 
+def fell_of(program, report, violation, path):
+    """A violation in the report of a replay, with the file that shows it."""
+    return Fell(violation["signature"], "schedule", not report["outside_fault_model"],
+                report["seed"], "", violation["evidence"], exhibit=path,
+                black_box=is_black_box(program, violation))
+
+
 def fell_in(program, path):
     """What falls when a file with a schedule is replayed, or None."""
     report = program.replay(path)
-    if not report or not report["violation"]:
-        return None
-    fell = report["violation"]
-    return Fell(fell["signature"], "schedule", not report["outside_fault_model"],
-                report["seed"], f"{called.RAFTPROOF} replay {path.name}",
-                fell["evidence"], exhibit=path,
-                black_box=is_black_box(program, fell))
+    return report and report["violation"] and fell_of(program, report, report["violation"], path)
 
 
 @dataclasses.dataclass
@@ -102,6 +108,11 @@ class Outcome:
     ineffective: dict = dataclasses.field(default_factory=dict)
     backend: str = ""   # Of its goals, if that is not its engine's.
 
+    @property
+    def work(self):
+        """Its actions, or its runs if the engine has none."""
+        return self.actions + self.actions_of_calls or self.runs
+
     def add_goals(self, report, backend):
         """For the searches of which no goal is required."""
         self.backend = backend
@@ -135,8 +146,8 @@ class Outcome:
 class Engine:
     name = ""
     target = None       # The fuzz target that it runs (targets.target_of).
-    build: Any = None   # Of a program that is not raftproof.
     programs = {}       # The unit tests that it runs, by their labels.
+    options = ()        # Of its search, as a command line.
     environment = {}    # More than the campaign's own.
     cwd = ""            # Of its process; empty: the folder of the slice.
     weight = 0.0        # In place of the one in shares.py. 0: that one.
@@ -163,22 +174,20 @@ class Engine:
         raise NotImplementedError
 
     def falls_with(self, path):
-        """The Fell of a file that a killed slice has left, or None. Only of
-        engines with a target."""
+        """The Fell of a stored input or seed, or None if it passes. Only of engines
+        with a target or with `programs`. Raises Unchecked."""
         raise NotImplementedError
 
-    def outcome(self, budget, folder, code):
-        """What its process has done, of which `folder` has the output in `said`
-        and `errors`."""
+    def outcome(self, budget, folder, ran):
+        """What its process has done. `ran` is the Ran of that process."""
         raise NotImplementedError
 
 
-def report_in(folder):
+def report_in(ran):
     """The JSON report of a slice. Raises ValueError."""
-    return last_json((folder / "said").read_bytes())
+    return last_json(ran.output)
 
 
-def last_words(folder, lines=12):
+def last_words(ran, lines=12):
     """What a process said last."""
-    text = (folder / "errors").read_bytes()[-4000:].decode(errors="replace")
-    return "\n".join(text.strip().splitlines()[-lines:])
+    return "\n".join(ran.errors[-4000:].strip().splitlines()[-lines:])

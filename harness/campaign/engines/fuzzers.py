@@ -12,13 +12,12 @@ import re
 import signal
 import tempfile
 
+from harness.campaign.engines import message_keys
 from harness.campaign.engines.engine import (Engine, Fell, Outcome, fell_in,
                                              last_words)
 from harness.campaign.engines.libfuzzer_log import figures_of
 from harness.campaign.engines.stored_corpus import StoredCorpus
 from harness.campaign.engines.targets import runs_clusters, runs_the_core, target_of
-from harness.campaign.keys import messages
-from harness.campaign.program import build_of
 from harness.support import fuzz_coverage
 from harness.support.formatting import abridged
 from harness.support.paths import ROOT
@@ -80,7 +79,7 @@ def frames_of(errors):
 def check_of(errors):
     """What the check said that ended it, if one did, without what the input had
     there. A check that is in the table of messages is named by its key."""
-    return [messages.key_of_check(said, messages.current_table()) or
+    return [message_keys.key_of_check(said, message_keys.current_table()) or
             re.sub(r"\d+", "#", said.split(": ")[0])
             for said in CHECK.findall(errors)[-1:]]
 
@@ -131,7 +130,6 @@ class Fuzzer(Engine):
         self.program, self.flags = program, [*flags_of(self.target), *flags]
         self.limits = [f"-timeout={TIMEOUT_SECONDS}", *(
             flag for flag in self.flags if flag.startswith(LIMITS))]
-        self.build = build_of(binary)
         self.seeds = ROOT / "corpus/fuzz" / self.target.removesuffix("_fuzz")
         self.stored = store and StoredCorpus(
             store, self.target, runs_clusters(self.target),
@@ -160,8 +158,8 @@ class Fuzzer(Engine):
                 "-print_final_stats=1", f"-artifact_prefix={folder}/fell-"
                 f"{self.target}-", *self.flags, *self.corpus(budget, folder)]
 
-    def outcome(self, budget, folder, code):
-        errors = (folder / "errors").read_text(errors="replace")
+    def outcome(self, budget, folder, ran):
+        errors, code = ran.errors, ran.code
         figures = figures_of(errors)
         new = self.keep_inputs(budget, folder, figures)
         outcome = Outcome(
@@ -172,12 +170,12 @@ class Fuzzer(Engine):
             outcome.falls = [self.fell(path, self.full_report(path, errors))
                              for path in fallen]
         elif code not in (0, INTERRUPTED):
-            outcome.died = f"exit code {code}\n{last_words(folder)}"
-            outcome.falls = [Fell(f"{self.name}: ended with {code}", "died",
+            outcome.died = f"exit code {ran.code}\n{last_words(ran)}"
+            outcome.falls = [Fell(f"{self.name}: ended with {ran.code}", "died",
                                   True, budget.seeds[0], self.name,
                                   outcome.died, replays=False)]
         elif fuzz_coverage.lacks_coverage(code, errors):
-            outcome.died = f"{fuzz_coverage.NO_COVERAGE}\n{last_words(folder)}"
+            outcome.died = f"{fuzz_coverage.NO_COVERAGE}\n{last_words(ran)}"
             outcome.falls = [Fell(f"{self.name}: no coverage", "died", True,
                                   budget.seeds[0], self.name, outcome.died,
                                   replays=False)]
@@ -210,7 +208,7 @@ class Fuzzer(Engine):
                 runs_clusters(self.target) and
                 path.read_bytes().startswith(b"raftproof-schedule")):
             shown.append(path)
-        for file in shown:
+        for file in shown if self.program else ():
             if fell := fell_in(self.program, file):
                 return fell
         return Fell(signature_of(self.target, errors), "input", True, 0,

@@ -19,13 +19,13 @@ from harness.campaign.engines.engine import (
     Fell,
     Outcome,
     is_black_box,
-    last_words,
     report_in,
 )
 from harness.campaign.engines.shared_options import shared_options
 from harness.campaign.engines.strategies import backend_for, died, refusal_of
 from harness.support.installation import HAS_CHECKOUT
 from harness.support.paths import ROOT
+from harness.support.ran import Ran
 
 EXPLORE = "explore"
 COMPLETE, VIOLATION, UNDECIDED = "complete", "violation", "undecided"
@@ -146,11 +146,11 @@ class Explorer(Engine):
         goes_on = ["--resume", str(file)] if file.exists() else []
         return ["--checkpoint", str(file), *goes_on]
 
-    def outcome(self, budget, folder, code):
+    def outcome(self, budget, folder, ran):
         try:
-            report = report_in(folder)
+            report = report_in(ran)
         except ValueError:
-            return self.death(budget, folder, code)
+            return self.death(budget, ran)
         first = budget.seeds[0]
         if self.model:
             outcome = self.advance(report, first + 1)
@@ -171,11 +171,11 @@ class Explorer(Engine):
             outcome.falls = [self.fell(report, folder, seed)]
         return outcome
 
-    def death(self, budget: Budget, folder: pathlib.Path, code: int) -> Outcome:
+    def death(self, budget: Budget, ran: Ran) -> Outcome:
         if self.model:
             # A checkpoint that it cannot read must not stop it for ever.
             self.checkpoint(self.model).unlink(missing_ok=True)
-        signature, words = died(code, last_words(folder))
+        signature, words = died(ran)
         return Outcome(end=budget.seeds[1], died=words, falls=[Fell(
             f"explore {signature}", "died", True, 0, self.again(*budget.seeds),
             words, replays=False)])

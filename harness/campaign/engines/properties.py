@@ -12,7 +12,6 @@ from harness.campaign.engines.engine import (
     Fell,
     Outcome,
     fell_in,
-    last_words,
     report_in,
 )
 from harness.campaign.engines.shared_options import (
@@ -27,6 +26,7 @@ from harness.campaign.engines.strategies import (
     refusal_of,
 )
 from harness.campaign.program import Program
+from harness.support.ran import Ran
 
 RAPIDCHECK = "rapidcheck"
 
@@ -60,12 +60,12 @@ class RapidCheck(Engine):
         return [str(self.program.path), *self.words(*budget.seeds), "--json",
                 "--for", f"{budget.seconds:.2f}s", *limit, "--out", str(folder)]
 
-    def outcome(self, budget: Budget, folder: pathlib.Path, code: int) -> Outcome:
+    def outcome(self, budget: Budget, folder: pathlib.Path, ran: Ran) -> Outcome:
         first, end = budget.seeds
         try:
-            report = report_in(folder)
+            report = report_in(ran)
         except ValueError:
-            signature, words = died(code, last_words(folder))
+            signature, words = died(ran)
             return Outcome(end=end, died=words, falls=[
                 Fell(signature, "died", True, first, self.again(first, end),
                      words, replays=False)])

@@ -8,20 +8,17 @@ SIGUSR1 ends it after the current round, and SIGTERM at once.
 
 import contextlib
 import dataclasses
-import functools
 import itertools
 import json
-import os
 import pathlib
 import re
 import signal
-import subprocess
 import sys
 import tempfile
 import time
 
-from harness.campaign.slices import dies_with_its_parent
 from harness.support.paths import ROOT
+from harness.support.ran import call
 
 PASSED = re.compile(r"^\[  PASSED  \] [1-9]", re.MULTILINE)
 CASES_MIN = 100  # RapidCheck's default.
@@ -49,17 +46,13 @@ class Round:
             link = pathlib.Path(scratch, self.label.partition(":")[2])
             link.symlink_to(self.program)
             (temporary := pathlib.Path(scratch, "tmp")).mkdir()
-            try:
-                done = subprocess.run(
-                    (link, f"--gtest_filter={self.name}"), cwd=ROOT, timeout=seconds, check=False,
-                    env=os.environ | {"RC_PARAMS": self.parameters, "TEST_TMPDIR": str(temporary)},
-                    stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                    preexec_fn=functools.partial(dies_with_its_parent, os.getpid()))
-            except subprocess.TimeoutExpired:
-                return f"it has not ended after {seconds:g} s"
-        output = done.stdout.decode(errors="replace")
-        if done.returncode:
-            return output[-OUTPUT_MAX:] or f"it has ended with {done.returncode}"
+            ran = call(link, f"--gtest_filter={self.name}", cwd=ROOT, seconds=seconds,
+                       environment={"RC_PARAMS": self.parameters, "TEST_TMPDIR": str(temporary)})
+        if ran.late:
+            return f"it has not ended after {seconds:g} s"
+        output = ran.output + ran.errors
+        if ran.code:
+            return output[-OUTPUT_MAX:] or f"it has ended with {ran.code}"
         return None if PASSED.search(output) else "the program has no such test"
 
 

@@ -5,12 +5,12 @@ import itertools
 import re
 import shlex
 import signal
-import subprocess
 import tempfile
 from collections.abc import Sequence
 from typing import Any
 
 from harness.campaign import called, goals, guides, sightings
+from harness.campaign.build import server_simulation
 from harness.campaign.engines.engine import Engine, Fell, Outcome, last_words, report_in
 from harness.support import crash_report
 
@@ -38,13 +38,10 @@ def strategies_of(program):
 def refusal_of(program, options, command=("run", "--runs", "1", "--no-minimize")):
     """The error of a short search for these options, or None."""
     with tempfile.TemporaryDirectory() as folder:
-        done = program.run(
-            *command, "--out", folder, *options,
-            text=True, errors="replace", stdin=subprocess.DEVNULL,
-            stdout=subprocess.DEVNULL, stderr=subprocess.PIPE)
-    if done.returncode != BAD_USAGE:
+        ran = program.run(*command, "--out", folder, *options)
+    if ran.code != BAD_USAGE:
         return None
-    return done.stderr.strip().removeprefix(f"raftproof {command[0]}: ")
+    return ran.errors.strip().removeprefix(f"raftproof {command[0]}: ")
 
 
 def is_plain(program, options):
@@ -95,9 +92,9 @@ def why_not_the_server(program, options):
     return refusal_of(program, ServerStrategy(program, options).options)
 
 
-def died(code, words):
-    """The signature and the words for a program that ended without a report,
-    saying these last."""
+def died(ran):
+    """The signature and the words for a program that ended without a report."""
+    code, words = ran.code, last_words(ran)
     how = signal.Signals(-code).name if code < 0 else f"exit code {code}"
     # The command differs from run to run, so it stays out of the signature.
     before = crash_report.without_report(words)
@@ -143,12 +140,12 @@ class Strategy(Engine):
         return shlex.join([called.RAFTPROOF, "run", "--seed", str(seed),
                            "--runs", "1", *self.options, *vary])
 
-    def outcome(self, budget, folder, code):
+    def outcome(self, budget, folder, ran):
         first = budget.seeds[0]
         try:
-            report = report_in(folder)
+            report = report_in(ran)
         except ValueError:
-            signature, words = died(code, last_words(folder))
+            signature, words = died(ran)
             crash = crash_report.parse(words)
             seed = crash.seed if crash else first
             command = (shlex.join([called.RAFTPROOF, *crash.arguments])
@@ -160,7 +157,7 @@ class Strategy(Engine):
             self.guide.learn(folder)
         found = report.get("discovery", {"runs": 0, "seeds": {}})
         calls = report.get("calls", {"runs": 0, "actions": 0})
-        outcome = Outcome(
+        return Outcome(
             runs=report["runs"], actions=report["actions"],
             end=report["last_seed"] + 1 if calls["runs"] else first + report["runs"],
             committed=report["committed"],
@@ -174,12 +171,6 @@ class Strategy(Engine):
             backend=goals.EITHER if self.draws_its_backend() else "",
             falls=[self.fell(row, folder) for row in report["violations"]],
         ).add_record(report)
-        # Calls that violations have ended are a search only if the first was to end it.
-        ended = sum(one.in_calls for one in outcome.falls)
-        if ended and not outcome.runs:
-            outcome.idle = "--until-violation" not in self.options and (
-                outcome.idle or 2 * ended >= outcome.end - first)
-        return outcome
 
     def fell(self, row, folder):
         trace = folder / row["trace"].rsplit("/", 1)[-1]
@@ -228,4 +219,4 @@ class ServerStrategy(Strategy):
         drive = [] if drive_of(options) else ["--set", f"drive={SERVER}"]
         super().__init__(MIXED, program, [*drive, *options])
         self.name = self.backend = SERVER
-        self.build = program.build_for(*self.options)
+        server_simulation(program.path)

@@ -7,10 +7,9 @@ Each slice therefore gets the signatures of the known violations as --known.
 import argparse
 import dataclasses
 import pathlib
-import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 
-from harness.campaign import falls, guides, occurrences
+from harness.campaign import guides
 from harness.campaign.engines import table
 from harness.campaign.engines.choose import LONG_SECONDS
 from harness.campaign.engines.engine import (
@@ -30,6 +29,7 @@ from harness.campaign.engines.strategies import (
 from harness.campaign.engines.table import ALL, STRATEGIES, Unknown
 from harness.campaign.store import SUBJECT_PLACEHOLDER, Refused, Store
 from harness.campaign.subject import SubjectProgram, one_line, printable
+from harness.support.ran import Ran
 
 # A run cannot continue after these.
 FATAL = {"no_panic", "no_hang"}
@@ -44,39 +44,31 @@ def invariant_of(signature: str) -> str:
 
 
 def cause_of(signature: str) -> str:
-    return occurrences.reported(signature).partition(": follows.")[2]
+    return signature.partition(": follows.")[2]
+
+
+def skipped(budget: Budget) -> list[str]:
+    """The signatures that a slice ignores."""
+    return [one for one in budget.known if invariant_of(one) not in FATAL]
+
+
+def without_repeats(known: Iterable[str], found: list[Fell]) -> list[Fell]:
+    """The consequences of a known violation are reported under one invariant."""
+    first: dict[str, str] = {}
+    for signature in (*known, *(one.signature for one in found)):
+        first.setdefault(cause_of(signature), invariant_of(signature))
+    return [one for one in found if not cause_of(one.signature)
+            or first[cause_of(one.signature)] == invariant_of(one.signature)]
 
 
 class Search:
     """The state that the engines of one campaign share."""
 
-    def __init__(self, store: Store, program: SubjectProgram,
-                 skips_known: bool) -> None:
+    def __init__(self, store: Store, program: SubjectProgram) -> None:
         self.store, self.program = store, program
-        self.skips_known = skips_known
         self.is_broken = False  # The adapter's results cannot be trusted.
-        self.began = time.time()
         self.slice_seconds = max(SLICE_SECONDS_MIN, SLICE_IN_STARTS * program.start_seconds())
         self.met_fatal = False  # A violation that no slice can skip.
-
-    def ignored(self) -> list[str]:
-        """The signatures that the next slice ignores: those that this version
-        of the subject has shown. The search must be free to find the others."""
-        if not self.skips_known:
-            return []
-        return sorted({occurrences.reported(record["signature"])
-                       for record in self.store.falls().values()
-                       if record["kind"] == "schedule"
-                       and invariant_of(record["signature"]) not in FATAL
-                       and falls.occurred_since(record, self.began)})
-
-    def without_repeats(self, found: list[Fell]) -> list[Fell]:
-        """The consequences of a known violation are reported under one invariant."""
-        first: dict[str, str] = {}
-        for signature in (*self.ignored(), *(one.signature for one in found)):
-            first.setdefault(cause_of(signature), invariant_of(signature))
-        return [one for one in found if not cause_of(one.signature)
-                or first[cause_of(one.signature)] == invariant_of(one.signature)]
 
 
 class SubjectEngine(Engine):
@@ -104,34 +96,34 @@ class SubjectEngine(Engine):
     def command(self, budget: Budget, folder: pathlib.Path) -> list[str]:
         program = self.search.program
         options = list(self.options)
-        for signature in self.search.ignored():
+        for signature in skipped(budget):
             options += "--known", signature
         self.slices[folder] = self.make([*SUBJECT_PLACEHOLDER.split(), *options])
         # The next slice skips a new violation, so this one need not repeat it.
-        if self.search.skips_known and not self.search.met_fatal and not self.row:
+        if not self.search.met_fatal and not self.row:
             options.append("--until-violation")
         return self.make([*program.subject_options(), *options]).command(budget, folder)
 
     def outcome(self, budget: Budget, folder: pathlib.Path,
-                code: int) -> Outcome:
+                ran: Ran) -> Outcome:
         strategy = self.slices.pop(folder)
         # The model checker also needs nodes that share nothing, and right hashes.
-        if code == BAD_USAGE and self.name == EXPLORE:
+        if ran.code == BAD_USAGE and self.name == EXPLORE:
             self.gave_up = True
             return Outcome(end=budget.seeds[1], incomplete=[
-                f"the subject ({one_line(last_words(folder))})"])
-        if code == BAD_USAGE and not (folder / "said").read_bytes():  # The adapter broke the protocol.
+                f"the subject ({one_line(last_words(ran))})"])
+        if ran.code == BAD_USAGE and not ran.output:  # The adapter broke the protocol.
             self.search.is_broken = True
             return Outcome(end=budget.seeds[1],
-                           died=printable(last_words(folder)))
-        outcome = strategy.outcome(budget, folder, code)
+                           died=printable(last_words(ran)))
+        outcome = strategy.outcome(budget, folder, ran)
         if outcome.died:
             return outcome
         for violation in outcome.falls:
             self.search.met_fatal |= invariant_of(violation.signature) in FATAL
             violation.evidence = printable(violation.evidence)
-        found, outcome.falls = outcome.falls, self.search.without_repeats(outcome.falls)
-        report = report_in(folder)
+        found, outcome.falls = outcome.falls, without_repeats(skipped(budget), outcome.falls)
+        report = report_in(ran)
         if report.get("nondeterminism"):
             self.search.is_broken = True
             outcome.died = printable(report["nondeterminism"])
@@ -180,6 +172,6 @@ def choose(store: Store, program: SubjectProgram, options: argparse.Namespace,
     if wrong := [name for name in requested if name not in (STRATEGIES, *rows)]:
         raise Unknown(f"{', '.join(wrong)} cannot test a subject; choose from "
                       f"{', '.join((ALL, STRATEGIES, *rows))}")
-    search = Search(store, program, skips_known=not options.until_violation)
+    search = Search(store, program)
     return [SubjectEngine(name, search, run_options)
             for name in table.expand(rows, requested)]

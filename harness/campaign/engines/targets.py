@@ -4,7 +4,7 @@ import ast
 import dataclasses
 import functools
 
-from harness.campaign import build, falls
+from harness.campaign import build
 from harness.support.paths import ROOT
 
 # Not the links to what Bazel builds, which changes meanwhile.
@@ -27,9 +27,8 @@ def target_of(engine):
     return engine.partition("-")[0]
 
 
-def replayer_of(record):
-    """The engine whose build sees an input fall as it did when it was found."""
-    name = falls.sample(record)["engine"]
+def replayer_of(name):
+    """The engine whose build sees an input fall as this one did."""
     # AFL++'s own build has no stack either.
     return name if name == target_of(name) else target_of(name) + FAST
 

@@ -2,10 +2,13 @@
 
 import collections
 import dataclasses
+import os
 import pathlib
+import shlex
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
+from harness.campaign import called
 from harness.campaign.engines.engine import (
     Budget,
     Engine,
@@ -14,9 +17,17 @@ from harness.campaign.engines.engine import (
     last_words,
     report_in,
 )
+from harness.support.ran import Ran
 
 # Stored commands have this in place of the description.
 SERVER_PLACEHOLDER = "--server FILE"
+
+
+def replay_command(server: str, trace: str) -> str:
+    """For a shell in a report's folder, to which `trace` is relative. `server` has the
+    options that name the description, whose paths are relative to the current folder."""
+    return (f"(here=$PWD; cd {shlex.quote(os.getcwd())}; {called.anywhere(called.CHAOS)} {server} "
+            f'--replay "$here"/{shlex.quote(trace)} --out "$here"/replayed)')
 
 
 class Goal(NamedTuple):
@@ -82,12 +93,12 @@ class Trials(Engine):
             "run", "--seed", first, "--runs", end - first, "--actions", budget.actions,
             "--for", budget.seconds, "--out", folder, "--json")), *self.options]
 
-    def outcome(self, budget: Budget, folder: pathlib.Path, code: int) -> Outcome:
+    def outcome(self, budget: Budget, folder: pathlib.Path, ran: Ran) -> Outcome:
         try:
-            results = [Result(**row) for row in report_in(folder)["trials"]]
+            results = [Result(**row) for row in report_in(ran)["trials"]]
         except ValueError:
             self.is_broken = True
-            return Outcome(end=budget.seeds[1], died=last_words(folder) or f"exit code {code}")
+            return Outcome(end=budget.seeds[1], died=last_words(ran) or f"exit code {ran.code}")
         outcome = outcome_of(results)
         outcome.end = budget.seeds[0] + len(results)
         self.is_broken |= bool(outcome.doubt)

@@ -10,19 +10,20 @@ import signal
 import sys
 from collections.abc import Mapping, Sequence
 
-from harness.campaign import records
+from harness.campaign import falls
 from harness.campaign.engines import declared_properties
 from harness.campaign.engines.engine import (
     Budget,
     Engine,
     Fell,
     Outcome,
+    Unchecked,
     last_words,
     report_in,
 )
 from harness.campaign.engines.property_rounds import Round
-from harness.campaign.program import commit, sum_of
 from harness.support.paths import ROOT
+from harness.support.ran import Ran
 
 KIND = "property"  # Of its violations.
 HANG_SECONDS = 100  # For one round, unless the campaign has libFuzzer's -timeout.
@@ -34,8 +35,9 @@ def command_of(one: Round) -> str:
                        f"--test_env=RC_PARAMS={one.parameters}"))
 
 
-def signature_of(one: Round) -> str:
-    return f"{one.name.replace('*', '')}: {one.label}"
+def fell_of(one: Round, output: str, seed: pathlib.Path) -> Fell:
+    signature = f"{one.name.replace('*', '')}: {one.label}"
+    return Fell(signature, KIND, True, one.seed, command_of(one), output, exhibit=seed)
 
 
 class UnitProperties(Engine):
@@ -49,8 +51,6 @@ class UnitProperties(Engine):
         self.rounds = [Round(one.label, one.name, str(programs[one.label].absolute()))
                        for one in declared_properties.of_engine(name) if one.label in programs]
         self.programs = {one.label: pathlib.Path(one.program) for one in self.rounds}
-        files = sorted({path.resolve() for path in self.programs.values()})
-        self.build = {"sum": records.digest(" ".join(map(sum_of, files))), "commit": commit()}
         limits = [flag.removeprefix("-timeout=") for flag in flags if flag.startswith("-timeout=")]
         self.hang_seconds = float(limits[-1]) if limits else HANG_SECONDS
         self.next: int | None = None  # The position of the property whose turn it is.
@@ -68,15 +68,15 @@ class UnitProperties(Engine):
             "seconds": budget.seconds, "hang_seconds": self.hang_seconds}))
         return [sys.executable, "-B", "-m", Round.__module__, str(job)]
 
-    def outcome(self, budget: Budget, folder: pathlib.Path, code: int) -> Outcome:
+    def outcome(self, budget: Budget, folder: pathlib.Path, ran: Ran) -> Outcome:
         first, end = budget.seeds
         try:
-            report = report_in(folder)
+            report = report_in(ran)
         except ValueError:
             # It was asked to end before it had set its handlers.
-            if -code in (signal.SIGUSR1, signal.SIGTERM):
+            if -ran.code in (signal.SIGUSR1, signal.SIGTERM):
                 return Outcome(end=first)
-            return Outcome(end=end, died=f"exit code {code}\n{last_words(folder)}")
+            return Outcome(end=end, died=f"exit code {ran.code}\n{last_words(ran)}")
         cases = {(one["label"], one["name"]): one["cases"] for one in report["rounds"]}
         for one in self.rounds:
             one.cases = cases[one.label, one.name]
@@ -84,18 +84,19 @@ class UnitProperties(Engine):
         outcome = Outcome(runs=report["cases"], end=report["end"])
         if failed := report["failed"]:
             one = Round(**failed["round"])
-            outcome.falls = [Fell(signature_of(one), KIND, True, one.seed, command_of(one), failed["output"])]
+            (seed := folder / f"failed{falls.SEED_SUFFIX}").write_text(command_of(one) + "\n")
+            outcome.falls = [fell_of(one, failed["output"], seed)]
         return outcome
 
-    def fails_again(self, command: str) -> bool | None:
-        """Repeats the round of a violation's command. None if its property is gone."""
-        found = COMMAND.search(command)
-        assert found, command
+    def falls_with(self, path: pathlib.Path) -> Fell | None:
+        """The file has the command of a round, which is read and never run."""
+        found = COMMAND.search(path.read_text(errors="replace"))
         for one in self.rounds:
-            if (one.label, one.name) == found.group(1, 2):
+            if found and (one.label, one.name) == found.group(1, 2):
                 again = dataclasses.replace(one, seed=int(found[3]), cases=int(found[4]))
-                return again.failure(self.hang_seconds) is not None
-        return None
+                output = again.failure(self.hang_seconds)
+                return None if output is None else fell_of(again, output, path)
+        raise Unchecked("its property does not exist")
 
 
 class EachPropertyOnce(UnitProperties):

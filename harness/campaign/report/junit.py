@@ -33,7 +33,7 @@ def junit(view):
     suite = ElementTree.Element("testsuite", name="campaign")
     for row in view["falls"]:
         add_case(suite, row["name"], "falls", row["state"] != falls.FIXED and row["heading"],
-                 "\n".join((row["account"], *replay_of(view, row))),
+                 "\n".join((row["account"], *replay_of(row))),
                  "failure" if row["red"] else "skipped")
     for name in view["milestones"]:
         add_case(suite, name, "milestones", name in view["not_reached"] and

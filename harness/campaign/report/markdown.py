@@ -40,8 +40,8 @@ def table(head, rows):
 
 def violations(rows):
     yield from table(
-        ("State", "Violation", "Times", "Replay"),
-        ((wording.STATES[row["state"]], row["title"], row["times"], Markup(code(row["see"])))
+        ("State", "Violation", "Times", "Replay, in the folder of this report"),
+        ((wording.STATES[row["state"]], row["title"], row["times"], Markup(row["replay"] and code(row["replay"])))
          for row in rows))
     if not all(row["inside_atlas"] for row in rows):
         yield f"\n{wording.OUTSIDE_EXPLAINED}"
@@ -59,7 +59,7 @@ def failures(view):
         text = row["account"]
         # GitHub drops a summary above 1 MiB. The end has the violation.
         most = min(EXPLANATION_MAX, 10 * EXPLANATION_MAX // len(rows))
-        where, command = replay_of(view, row)
+        where, command = replay_of(row)
         yield f"### {cell(row['heading'])}\n"
         yield block(text if len(text) <= most else "…" + text[-most:])
         yield f"{cell(where)}\n"

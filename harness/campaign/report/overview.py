@@ -1,15 +1,12 @@
 """All that a report says, in whatever form, as one table."""
 
 import datetime
-import pathlib
 
-from harness.campaign import attempts, failure, falls, goals, guides, runs, wording, work
+from harness.campaign import attempts, failure, falls, goals, guides, runs, trace_set, verdict, wording, work
 from harness.campaign.merge import doubled
-from harness.campaign.report import estimate
+from harness.campaign.report import estimate, pages
 from harness.campaign.report.tree import tree_of
 from harness.campaign.report.unseen import unseen
-from harness.campaign.store import story_of
-from harness.campaign.verdict import judge
 
 ORDER = (falls.NEW, falls.RETURNED, falls.FLAKY, falls.KNOWN, falls.FIXED)
 EVIDENCE = 2000  # Letters of it.
@@ -22,43 +19,38 @@ def day(time):
                                            ).strftime("%Y-%m-%d %H:%M")
 
 
-def row_of_fall(store, name, record, night, red=False):
-    campaigns = [run["campaign"] for run in night]
-    sample = falls.sample(record)
-    shown = store.exhibits(name)
-    stories = [story_of(path) for path in shown if story_of(path).exists()]
-    state = falls.state(record, campaigns)
+def row_of_fall(store, trace, night, stored, red=False):
+    """`night` has the campaigns that the report judges, and `stored` all."""
+    name, record, first = trace.name, trace.record, trace.record["first"]
+    labels = [run["states"][name] for run in verdict.renamed(store, night) if name in run["states"]]
+    state = min(labels, key=ORDER.index) if labels else trace_set.label(trace_set.traces(store, name, record))
+    times = sum(record["former"].values()) + sum(run["times"].get(name, 0) for run in stored)
     return {
         "name": name, "state": state, "red": red,
-        "heading": failure.heading(name, record, state),
-        "account": failure.account(store, name, record),
+        "heading": failure.heading(trace, state, times), "account": failure.account(trace),
         "signature": record["signature"], "kind": record["kind"],
-        "former_signatures": sorted(record.get("former", ())),
+        "former_signatures": sorted(record["former"]),
         "title": wording.title(record), "headline": wording.headline(record),
-        "inside_atlas": record["inside_atlas"], "times": falls.times(record),
-        "first": day(falls.first(record)), "last": day(falls.last(record)),
-        "since": falls.since(record), "engine": sample["engine"],
-        "seed": sample["seed"], "commit": sample["commit"],
-        "version": sample["version"],
-        "black_box": falls.is_black_box(record),
+        "inside_atlas": record["inside_atlas"], "times": times,
+        "first": day(first["time"]), "last": day(record["last"]),
+        **{key: first[key] for key in ("engine", "seed", "commit", "version")},
+        "black_box": record["black_box"],
         "command": failure.first_run(store, record),
-        "see": failure.command(store, name, record),
-        "evidence": sample["evidence"][:EVIDENCE],
-        "exhibit": str(shown[0].relative_to(store.path)) if shown else None,
-        "file": None, "page": None,  # Beside the report: see pages.py.
-        "replay": None,  # The command for that file.
-        "story": stories[0].read_text(errors="replace") if stories else None}
+        "see": failure.command(store, trace),
+        "evidence": first["evidence"][:EVIDENCE],
+        "exhibit": trace.path and str(trace.path.relative_to(store.path)),
+        "file": pages.file_of(trace), "page": None,  # Beside the report: see pages.py.
+        "replay": pages.replay_command(store, trace), "story": trace.story}
 
 
 def history_of(row):
-    """When and how a violation was seen, in sentences."""
+    """When and how a violation was seen, in a sentence."""
+    if not row["engine"]:
+        return "No search of this store has found it."
     when = (f"at {row['first']}" if row["first"] == row["last"]
             else f"between {row['first']} and {row['last']}")
     commit = f" at commit {row['commit']}" if row["commit"] else ""
-    since = (f" It does not reproduce since commit {row['since']}."
-             if row["since"] else "")
-    return (f"Seen {wording.count(row['times'], 'time')} {when} UTC, first by "
-            f"{row['engine']}{commit}.{since}")
+    return f"Seen {when} UTC, first by {row['engine']}{commit}."
 
 
 def reached(night):
@@ -72,14 +64,13 @@ def reached(night):
                    "enough": could[name][1]} for name in sorted(could)}
 
 
-def silent_runs(night, fallen):
+def silent_runs(night):
     """Runs of clusters: an input of a fuzz target is none, and has no actions.
     One that fell ended there, and may have hidden any other bug."""
     ran = sum(row["runs"] for run in night for row in run["engines"].values()
               if row["actions"])
-    fell = sum(falls.times_in(record, run["campaign"])
-               for record in fallen.values() if record["kind"] == "schedule"
-               for run in night)
+    fell = sum(times for run in night for backend in run["clusters"].values()
+               for times in backend["ended"].values())
     return max(ran - fell, 0)
 
 
@@ -103,30 +94,31 @@ def growth(history, all_runs):
                        if run["ended"] <= row[0])] for row in history]
 
 
-def overview(store):
-    all_runs, fallen = store.runs(), store.falls()
-    night = attempts.to_report(all_runs.values())
+def overview(store, night=None):
+    """`night` has the attempts to judge, if not those of the last CI run or campaign."""
+    all_runs = store.runs()
+    night = attempts.to_report(all_runs.values()) if night is None else night
     last = attempts.last_of_each_shard(night)
     engines, milestones = work.engines_of(night), reached(last)
     left_out = goals.LeftOut(last)
-    never = sorted({gap.goal for gap in left_out.required()})
+    never = sorted({gap.goal for run in last for gap in goals.LeftOut([run]).required()})
     seen, coverage = store.seen(), store.coverage()
     measured = store.measured()
     store.read_all(guides.FOLDER)  # Only to notice a damaged one.
-    verdict = judge(store, night, all_runs.values())
-    rows = [row_of_fall(store, name, record, night, name in verdict.failing)
-            for name, record in fallen.items()]
+    judged = verdict.of_report(store, night, all_runs.values())
+    rows = [row_of_fall(store, failure.shown_in(store, name, night), night, all_runs.values(), name in judged.failing)
+            for name in {*trace_set.violations(store), *judged.failing}]
     rows.sort(key=lambda row: (
         row["state"] == falls.FIXED, not row["black_box"],
         ORDER.index(row["state"]), row["name"]))
     points = max(CURVE_POINTS // max(len(all_runs), 1), 1)
     looked = sum(run["looked"] for run in all_runs.values())
     is_counted = estimate.among(all_runs.values())
-    silent = silent_runs(night, fallen)
+    silent = silent_runs(night)
     total = work.counts(night)
     return {
-        "verdict": verdict.word, "sentence": verdict.sentence, "doubts": verdict.doubts,
-        "falls": rows, "folder": str(pathlib.Path.cwd()),
+        "verdict": judged.word, "sentence": judged.sentence, "doubts": judged.doubts,
+        "exit_code": judged.exit_code, "falls": rows, "violations_left_out": judged.left_out,
         "checked": work.checks(total), "own_counts": work.own_counts(total),
         "subject": store.subject(),
         "user_code": any({"subject", "state_machine", "server"} & run["build"].keys() for run in night),

@@ -13,7 +13,7 @@ from harness.support.page_parts import CSS, badge, folded, table, text
 SHOWN = 60  # Campaigns, the last ones.
 
 
-def fall(view, row, is_open):
+def fall(row, is_open):
     """What is known of one. A link to its content opens it."""
     yield f'<details{" open" * is_open} id="{text(row["name"])}">'
     state = badge(row["state"], wording.STATES[row["state"]])
@@ -23,8 +23,8 @@ def fall(view, row, is_open):
     yield (f"<summary>{state}{level}{outside} {text(row['name' if row['red'] else 'headline'])}"
            f'</summary><div id="{text(row["name"])}-steps">')
     yield f"<pre>{text(row['account'])}</pre>"
-    where, command = replay_of(view, row)
-    yield f"<p>{text(where)}</p><pre>{text(command)}</pre>"
+    where, command = replay_of(row)
+    yield f"<p>{text(where)}</p>" + f"<pre>{text(command)}</pre>" * bool(command)
     links = [f'<a href="{text(row[what])}">{words}</a>' for what, words in (
         ("page", "View the trace step by step"),
         ("file", "Download the trace" if row["kind"] == "schedule"
@@ -50,7 +50,7 @@ def falls(view, title, red):
     if red and len(rows) > 1:
         yield from contents(rows)
     for row in rows:
-        yield from fall(view, row, is_open=red and len(rows) == 1)
+        yield from fall(row, is_open=red and len(rows) == 1)
 
 
 def engines(view):

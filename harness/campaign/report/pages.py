@@ -1,56 +1,71 @@
-"""What shows a new fall to people who have the report, but not the store: its
-trace or input beside it, and of a trace a page."""
+"""What shows a violation to people who have the report, but not the store: its
+trace or input beside it, the command that replays that, and of a trace a page."""
 
 import os
-import pathlib
 import shlex
 import shutil
-import subprocess
 
-from harness.campaign import called
+from harness.campaign import failure, falls
 from harness.campaign.build import built_program
-from harness.campaign.engines import targets
+from harness.campaign.engines import targets, trials
 from harness.campaign.program import Program
-from harness.campaign.store import Refused
+from harness.campaign.store import Refused, usable_folder
 from harness.support.installation import HAS_CHECKOUT
 from harness.support.paths import ROOT
 
 
-def program_anywhere(store):
-    """How a shell calls the store's program, in any directory."""
-    program = store.program or called.RAFTPROOF
-    return os.path.abspath(program if store.program else ROOT / program) if "/" in program else program
+def folder_for(store, out):
+    """Makes the folder of a report. Raises Refused."""
+    if not out and not os.access(store.shown, os.W_OK):
+        raise Refused(f"{store.shown} is read-only; name a folder with --out")
+    usable_folder(folder := out or store.shown / "report")
+    return folder
 
 
-def replay_command(store, row):
-    """For the report's folder, or a copy of it. None if there is none."""
-    file = shlex.quote(row["file"])
-    if row["kind"] != "schedule":
-        engine = targets.replayer_of(store.falls()[row["name"]])
-        if not (label := HAS_CHECKOUT and targets.targets().get(targets.target_of(engine))):
-            return None
-        return f'env -C {shlex.quote(str(ROOT))} bazel run {targets.config_of(engine)} {label} -- "$PWD"/{file}'
-    # The command of a subject or a server may have relative paths.
-    in_folder = f"env -C {shlex.quote(os.getcwd())}"
+def file_of(trace):
+    """The name of its copy in a report's folder."""
+    return trace.path and f"{trace.name}{trace.path.suffix or '.input'}"
+
+
+def copy_trace(trace, folder):
+    return shutil.copyfile(trace.path, folder / file_of(trace))
+
+
+def replay_command(store, trace):
+    """For the report's folder, or a copy of it. Empty if there is none."""
+    kind, engine, in_checkout = trace.record["kind"], trace.origin["engine"], f"env -C {shlex.quote(str(ROOT))}"
+    if kind == "property":
+        return f"{in_checkout} {trace.record['first']['command']}" * HAS_CHECKOUT
+    if not trace.path:
+        return failure.first_run(store, trace.record, anywhere=True) * ("_fuzz" not in engine)
+    file = shlex.quote(file_of(trace))
+    if kind == "input":
+        label = HAS_CHECKOUT and targets.targets().get(targets.target_of(engine))
+        config = targets.config_of(targets.replayer_of(engine))
+        return f'{in_checkout} bazel run {config} {label} -- "$PWD"/{file}' if label else ""
     if store.has_server():
-        return f'{in_folder} {called.from_here(called.CHAOS)} {store.subject_option()} --replay "$PWD"/{file}'
-    program = shlex.quote(program_anywhere(store))
-    if store.subject():
-        return f'{in_folder} {program} replay "$PWD"/{file} {store.subject_option()}'
-    return f"{program} replay {file}"
+        return trials.replay_command(store.subject_option(), file_of(trace))
+    subject = f" {store.subject_option(anywhere=True)}" if store.subject() else ""
+    return f"{shlex.quote(failure.program_anywhere(store))} replay {file}{subject}"
+
+
+def write_page(store, program, path, **options):
+    """Beside the trace. Returns its name, or None."""
+    page = path.with_suffix(program.page_suffix)
+    page.unlink(missing_ok=True)
+    program.called = failure.program_anywhere(store)
+    program.run("view", path, "--html", page, **options)
+    return page.name if page.exists() else None
 
 
 def add_pages(store, rows, folder, program, say):
-    """Notes in the rows of falls that are red what was written for them.
-    `program` is raftproof (a path or a Program), or None: then it is built, if
-    anybody needs it."""
-    shown = [row for row in rows if row["red"] and row["exhibit"]]
+    """Copies the traces, and notes the pages of those that are not fixed in their
+    rows. `program` is raftproof (a path or a Program), or None: then it is built,
+    if anybody needs it."""
+    shown = [row for row in rows if row["file"]]
     for row in shown:
-        path = store.path / row["exhibit"]
-        row["file"] = f"{row['name']}{path.suffix or '.input'}"
-        shutil.copyfile(path, folder / row["file"])
-        row["replay"] = replay_command(store, row)
-    schedules = [row for row in shown if row["kind"] == "schedule"]
+        shutil.copyfile(store.path / row["exhibit"], folder / row["file"])
+    schedules = [row for row in shown if row["kind"] == "schedule" and row["state"] != falls.FIXED]
     if not schedules:
         return
     if store.subject() and not isinstance(program, Program):
@@ -66,10 +81,5 @@ def add_pages(store, rows, folder, program, say):
     except (Refused, OSError) as refused:
         say(f"cannot write the trace pages: {refused}")
         return
-    raftproof.called = program_anywhere(store)
-    here = pathlib.Path.cwd() if store.subject() else folder.resolve()
     for row in schedules:
-        page = folder / f"{row['name']}{raftproof.page_suffix}"
-        raftproof.run("view", os.path.relpath(folder.resolve() / row["file"], here), "--html", page.resolve(), cwd=here,
-                      stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        row["page"] = page.name if page.exists() else None
+        row["page"] = write_page(store, raftproof, folder / row["file"])

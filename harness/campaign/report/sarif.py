@@ -5,7 +5,8 @@ import json
 import re
 import urllib.parse
 
-from harness.campaign import called, falls, records, wording
+from harness.campaign import falls, records, wording
+from harness.campaign.report.scope import replay_of
 from harness.support.installation import HAS_CHECKOUT
 from harness.support.paths import ROOT
 
@@ -18,8 +19,7 @@ TABLES = "all.cc", "*_invariants.cc"  # In invariants/.
 TEXT_MAX = 1024  # GitHub's limit for a description.
 # Invariants whose files have another name.
 FILES = {"linearizability": "linearizable"}
-HELP = (f"Download the campaign's store and run the `{called.CAMPAIGN} trace` "
-        "command in the alert. It replays the failure and explains it.")
+HELP = "Download the campaign's report, and run the command of the alert in its folder. It replays the failure."
 
 
 def places_of(row):
@@ -103,7 +103,7 @@ def message_of(row):
     text = "\n".join(filter(None, (
         row["title"], not repeats and row["evidence"],
         not row["inside_atlas"] and wording.OUTSIDE_EXPLAINED,
-        f"To replay: {row['see']}")))
+        " ".join(replay_of(row)))))
     return without_links(text)
 
 

@@ -4,7 +4,7 @@ import collections
 import shlex
 from typing import Any
 
-from harness.campaign import attempts, called, goals
+from harness.campaign import attempts, goals
 from harness.campaign.wording import count
 from harness.campaign.work import kinds_of
 from harness.support.formatting import duration
@@ -20,11 +20,10 @@ def wall_seconds(campaigns: list[dict[str, Any]]) -> int:
     return max(by_shard.values())
 
 
-def replay_of(view: dict[str, Any], row: dict[str, Any]) -> tuple[str, str]:
+def replay_of(row: dict[str, Any]) -> tuple[str, str]:
     """The one command for a violation, after the words that introduce it."""
-    if row["replay"]:
-        return "To replay it, run this in the folder of this report:", row["replay"]
-    return f"To replay it, run this in {view['folder']}:", row["see"]
+    return ("To replay it, run this in the folder of this report:" if row["replay"]
+            else "No command replays it.", row["replay"])
 
 
 def omissions(view: dict[str, Any], of_library: bool) -> list[tuple[str, str]]:
@@ -38,9 +37,9 @@ def omissions(view: dict[str, Any], of_library: bool) -> list[tuple[str, str]]:
     return [(title, f"{goals.separator(items)} ".join(items)) for title, items in lists if items]
 
 
-def command_of(run: dict[str, Any]) -> str:
-    start = {"batch": called.CAMPAIGN, "chaos": called.CHAOS}.get(run["mode"], f"{called.CAMPAIGN} {run['mode']}")
-    return f"{start} {shlex.join(run['options'])}".strip()
+def options_of(run: dict[str, Any]) -> str:
+    """A record of how it was started, on its own machine."""
+    return shlex.join([run["mode"]] * (run["mode"] == "pr") + run["options"]) or "none"
 
 
 def scope(view: dict[str, Any]) -> list[tuple[str, str]]:
@@ -54,7 +53,7 @@ def scope(view: dict[str, Any]) -> list[tuple[str, str]]:
     runs, actions = (sum(run[key] for run in campaigns)
                      for key in ("runs", "actions"))
     # One for each campaign of a CI run.
-    commands = {(run["start"], attempts.search_of(run)): command_of(run) for run in campaigns}
+    commands = {(run["start"], attempts.search_of(run)): options_of(run) for run in campaigns}
     return [
         ("Tested", last["version"]),
         ("Duration", f"{duration(wall_seconds(campaigns))} on "
@@ -64,5 +63,6 @@ def scope(view: dict[str, Any]) -> list[tuple[str, str]]:
                  else f"{count(runs, 'run')} and {count(actions, 'simulated action')}"),
         *([] if view["user_code"] else [("Checks", view["checked"])]),
         ("Engines", ", ".join(kinds_of(view["engines"])) or "none"),
-        *(("Command", words) for words in list(dict.fromkeys(commands.values()))[-COMMANDS_MAX:]),
+        *(("Options", words) for words in list(dict.fromkeys(commands.values()))[-COMMANDS_MAX:]),
+        *(("Stored violation left out", f"{name} ({why})") for name, why in view["violations_left_out"].items()),
         *omissions(view, of_library=False)]

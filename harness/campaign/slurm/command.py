@@ -66,7 +66,7 @@ def parse(parser: argparse.ArgumentParser,
     options.words, options.rest, options.flags = ours, rest, flags
     options.mode = "batch"
     if options.acknowledged:  # The tasks run in another directory.
-        options.words = [*ours, f"--acknowledged={options.acknowledged.path}"]
+        options.words = [*ours, f"--acknowledged={options.acknowledged}"]
     if not options.slurm:
         raise Refused("--sbatch needs --slurm")
     for name in "subject", "server":  # The tasks read their options from the store.
@@ -103,7 +103,8 @@ def prepare(store: Store, program: Program, options: argparse.Namespace) -> Subm
         commit=program.build["commit"], earlier=list(store.runs()),
         minimize=not options.no_minimize,
         out=options.out and str(options.out.resolve()),
-        program=options.program and os.path.abspath(options.program))
+        program=options.program and os.path.abspath(options.program),
+        acknowledged=options.acknowledged and str(options.acknowledged))
     folder = store.path / FOLDER / (
         time.strftime("%Y%m%dT%H%M%S-", time.gmtime()) + secrets.token_hex(4))
     (folder / "bin").mkdir(parents=True)
@@ -262,6 +263,7 @@ def run(options: argparse.Namespace) -> int:
     client.require()
     choose.announce_build(options, say)
     store, program = open_for_campaign(options, say)
+    store.accept_damage()
     (store.path / FOLDER).mkdir(exist_ok=True)
     signals: list[str] = []
     with records.locked(store.path / FOLDER / "lock"):

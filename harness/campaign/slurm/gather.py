@@ -4,33 +4,21 @@ The job can be killed at any point and run again. It removes the tasks' stores
 last.
 """
 
+import ctypes
 import os
 import pathlib
 import shutil
 import sys
-import time
 from collections.abc import Callable, Iterator
 
-from harness.campaign import (
-    acknowledged,
-    begin,
-    called,
-    failure,
-    falls,
-    finish,
-    records,
-    runs,
-    verdict,
-    wording,
-)
+from harness.campaign import called, failure, finish, records, runs, trace_set, wording
 from harness.campaign.commands.batch import copy_out
 from harness.campaign.commands.report_command import write_report
 from harness.campaign.merge import merge
 from harness.campaign.program import PINNED_COMMIT, Program
 from harness.campaign.recover import recover
-from harness.campaign.slices import LIBC
 from harness.campaign.slurm.submission import Record, Submission
-from harness.campaign.store import Refused, Store
+from harness.campaign.store import Refused, Store, usable_folder
 from harness.support.formatting import short
 
 Say = Callable[[str], None]
@@ -46,24 +34,14 @@ def merge_tasks(submission: Submission, store: Store) -> None:
         merge(store, shard.path)
 
 
-def conclude(submission: Submission, store: Store,
-             every: list[Record]) -> dict[str, Record]:
-    """Does the work that killed and cancelled tasks left. Returns the new
-    violations and regressions by name."""
+def conclude(submission: Submission, store: Store, every: list[Record]) -> None:
+    """Does the work that killed and cancelled tasks left."""
     program = Program(submission.program)
-    campaigns = [run["campaign"] for run in every]
-    with records.locked(store.path / "work/begins"):
-        begin.identify(store, program, [], store.say)
-    stored = store.falls()
-    red = {name: stored[name] for name in verdict.failing(every, stored)}
+    shown = [failure.shown_in(store, name, every) for name in {name for run in every for name in run["failing"]}]
     if submission.plan.minimize:
-        finish.shorten_each(store, program, {}, red, store.say)
-    if submission.plan.out:
-        copy_out(store, red, pathlib.Path(submission.plan.out))
-    if campaigns:  # They are known from now on.
-        for record in red.values():
-            store.add_fall(dict(record, told={campaigns[-1]: time.time()}))
-    return red
+        finish.shorten_each(store, shown, lambda trace: trace.record["kind"] == "schedule" and program, store.say)
+    for name in trace_set.violations(store):
+        trace_set.trim(store, name, [trace.file for trace in shown])
 
 
 def ending(attempts: list[Record]) -> str:
@@ -77,11 +55,12 @@ def result_of(submission: Submission, store: Store) -> Record:
     attempts = {task: submission.attempts(task) for task in submission.tasks()}
     every = sorted((run for task in attempts.values() for run in task),
                    key=lambda run: run["began"])
-    red = conclude(submission, store, every)
-    campaigns = [run["campaign"] for run in every]
-    view = write_report(store, store.path / "report", submission.program,
-                        store.say)
-    judged = verdict.judge(store, every, store.runs().values())
+    conclude(submission, store, every)
+    usable_folder(store.path / "report")
+    view = write_report(store, store.path / "report", submission.program, store.say, every)
+    red = {row["name"]: row for row in view["falls"] if row["red"]}
+    if submission.plan.out:
+        copy_out([failure.shown_in(store, name, every) for name in red], pathlib.Path(submission.plan.out))
     return {
         "seed": submission.plan.seed,
         "runs": sum(runs.total(run, "runs") for run in every),
@@ -90,14 +69,11 @@ def result_of(submission: Submission, store: Store) -> Record:
                    "ending": ending(started),
                    "log": str(submission.folder / f"task-{task}.log")}
                   for task, started in attempts.items()],
-        "violations": [{"name": name, "signature": record["signature"],
-                        "title": wording.title(record),
-                        "see": failure.trace_command(store, name, record)}
-                       for name, record in red.items()],
-        "failures": list(failure.texts(store, {
-            name: falls.state(record, campaigns) for name, record in red.items()}, acknowledged.advice(None))),
-        "verdict": judged.word, "exit_code": judged.exit_code,
-        "sentence": judged.sentence if every or red else "no task started",
+        "violations": [{key: row[key] for key in ("name", "signature", "title", "see")} for row in red.values()],
+        "failures": list(failure.texts(store, {name: row["state"] for name, row in red.items()}, every,
+                                       submission.plan.acknowledged)),
+        "verdict": view["verdict"], "exit_code": view["exit_code"],
+        "sentence": view["sentence"] if every else "no task started",
         "same_seeds": view["same_seeds"],
         "report": str(store.path / "report/report.html")}
 
@@ -106,7 +82,7 @@ def sync_filesystem(path: pathlib.Path) -> None:
     """A merge writes fuzzer inputs without fsync."""
     descriptor = os.open(path, os.O_RDONLY)
     try:
-        if LIBC.syncfs(descriptor):
+        if ctypes.CDLL(None).syncfs(descriptor):
             raise Refused(f"{path}: the merged store could not be synced")
     finally:
         os.close(descriptor)
@@ -141,8 +117,8 @@ def summary(result: Record) -> Iterator[str]:
             log = task["log"] if os.path.exists(task["log"]) else "no log"
             yield f"  task {task['task']}: {task['ending']} ({log})"
     yield from result["same_seeds"]
-    yield wording.result(result)
     yield result["report"]
+    yield wording.result(result)
 
 
 def main() -> int:

@@ -34,6 +34,7 @@ class Plan:
     minimize: bool
     out: str | None           # The absolute path of --out.
     program: str | None = None  # The same for --program, for printed commands.
+    acknowledged: str | None = None  # And for --acknowledged.
 
 
 class Submission:

@@ -10,7 +10,8 @@ from xml.etree import ElementTree
 from harness.campaign import falls
 from harness.campaign.report import junit, overview, sarif
 from harness.campaign.store import Store
-from harness.campaign.tests.campaign_report_test import BUILD, any_run, view_of
+from harness.campaign.tests.campaign_report_test import any_run, view_of
+from harness.campaign.tests import stored
 from harness.support.paths import ROOT
 
 
@@ -68,13 +69,10 @@ class FormatsTest(unittest.TestCase):
             self.assertRegex(sarif.descriptions_of(name)[1], r"requires: \S")
 
     def test_junit_fails_new_skips_known_and_passes_fixed_violations(self):
-        view_of(self.folder, ["new: a", "known: a", "fixed: a"], could={}, shard=[1, 2])
+        view_of(self.folder, ["new: a", "known: a"], could={}, shard=[1, 2], failing=[falls.name_of("new: a")])
         store = Store(self.folder)
         store.add_run(any_run("second shard", shard=[2, 2], could={}))
-        known, fixed = (store.falls()[falls.name_of(signature)]
-                        for signature in ("known: a", "fixed: a"))
-        store.add_fall(dict(known, told={"yesterday": 1}))
-        store.add_fall(falls.replayed(fixed, dict(BUILD, sum="b"), 2e9, False))
+        stored.add(store, "fixed: a", b"trace", marked=True)
         suite = ElementTree.fromstring(junit.junit(overview.overview(store)))
         self.assertEqual(suite.attrib, {
             "name": "campaign", "tests": "4", "failures": "1", "errors": "0",

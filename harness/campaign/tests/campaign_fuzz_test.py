@@ -1,29 +1,32 @@
 """Fuzz targets in campaigns, with a program that stands for libFuzzer: their
 inputs are kept, and their deaths known by how and where."""
 
-import argparse
 import json
 import os
 import pathlib
 import tempfile
 from unittest import mock
 
-from harness.campaign import begin, falls, finish, records, summary
+from harness.campaign import falls, finish, records, summary, trace_set, verdict
 from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.commands import prune_command
-from harness.campaign.engines import choose, fuzzers, targets
+from harness.campaign.engines import fuzzers, targets
 from harness.campaign.engines.engine import Budget
 from harness.campaign.engines.libfuzzer_log import Figures
 from harness.campaign.engines.models import Explorer
+from harness.campaign.examination import Examination
 from harness.campaign.inputs import Inputs
 from harness.campaign.merge import merge
 from harness.campaign.program import Program
 from harness.campaign.progress import Progress
+from harness.campaign.recover import recover
 from harness.campaign.report.markdown import markdown
 from harness.campaign.report.overview import overview
-from harness.campaign.store import Store, story_of
-from harness.campaign.tests import fake_fuzzer, fake_raftproof
+from harness.campaign.trace_set import story_of
+from harness.campaign.store import Store
+from harness.campaign.tests import fake_fuzzer, fake_raftproof, stored
 from harness.support.case_filter import cases_in
+from harness.support.ran import Ran
 
 STOPPED = fake_raftproof.SEARCH | {"verdict": "inconclusive", "ended_by_itself": False}
 STACK = """wire.cc:7:9: runtime error: index 12 out of bounds for type 'int [3]'
@@ -53,6 +56,20 @@ def fuzz(folder, store, program, bad, flags=("-max_len=9",)):
                         Progress(open(os.devnull, "w")))
     campaign.run()
     return fuzzer, campaign.close()
+
+
+def replayed(store, program, fuzzer):
+    """The verdict of a campaign that only replays the store."""
+    recover(store)
+    campaign = Campaign(store, Plan(90, replayers=[fuzzer.name]), [fuzzer], program.build, mock.Mock())
+    examination = Examination(campaign, program)
+    examination.begin()
+    examination.replay_stored()
+    return verdict.of_campaign(store, campaign.close())
+
+
+def report(**fields):
+    return Ran([], json.dumps({"search": STOPPED, **fields}), code=3)
 
 
 @with_store
@@ -123,19 +140,18 @@ def test_inputs_and_crashes_of_a_killed_campaign_are_kept(
         path.write_bytes(data)
     fuzzer = fuzzers.Fuzzer("wire_fuzz", fake_fuzzer.write(
         folder / "target", bad=True), store, program)
-    said = []
-    begin.begin(store, program, [fuzzer], said.append)
-    assert said[0] == ("1 possibly failing input not checked yet; to check, "
-                       "run with --engines log_fuzz"), said
-    (name, fall), = store.falls().items()
-    assert falls.is_news(fall) and falls.sample(fall)["engine"] == "wire_fuzz"
+    judged = replayed(store, program, fuzzer)
+    (name, state), = judged.failing.items()
+    assert state == "new" and stored.violations(store)[name]["first"]["engine"] == "wire_fuzz"
+    assert list(judged.left_out.values()) == ["no engine log_fuzz"], judged
 
     def data_in(folder):
         return [path.read_bytes() for path in records.files_in(folder)]
 
     assert data_in(store.path / "incubating/wire_fuzz") in (
         [b"1", b"2"], [b"2", b"1"])
-    assert data_in(store.path / "quarantine/wire_fuzz") == [b"silent"]
+    assert [(one.path.read_bytes(), one.is_marked) for one in stored.traces(
+        store, falls.name_of("unidentified: wire_fuzz"))] == [(b"silent", True)]
     assert data_in(store.path / "falls" / name) == [b"DIE", b"DIE now"]
 
 
@@ -163,16 +179,14 @@ def test_a_violation_is_stored_as_its_trace_or_else_as_its_input(folder, store, 
 @with_store
 def test_a_death_is_known_by_target_kind_and_place(folder, store, program):
     fuzzer, run = fuzz(folder, store, program, bad=True)
-    (name, fall), = store.falls().items()
+    (name, fall), = stored.violations(store).items()
     assert fall["signature"] == (
         "wire_fuzz: heap-use-after-free < raft::wire::Decode"), fall
     assert run["fell"] == [name]
-    assert [path.read_bytes() for path in store.exhibits(name)] == [b"DIE"]
+    assert [path.read_bytes() for path in stored.files(store, name)] == [b"DIE"]
     mended, _ = fuzz(folder, store, program, bad=False)
-    for target, state in ((fuzzer, "new"), (mended, "fixed"),
-                          (fuzzer, "returned")):
-        begin.begin(store, program, [target], lambda _: None)
-        assert falls.state(store.falls()[name]) == state
+    for target, states in ((fuzzer, ["known"]), (mended, []), (fuzzer, ["returned"])):
+        assert list(replayed(store, program, target).failing.values()) == states
 
 
 @with_store
@@ -283,37 +297,11 @@ def test_all_builds_of_a_target_share_its_inputs(folder, store, program):
 def test_only_a_build_that_saw_a_fall_says_that_it_is_mended(
         folder, store, program):
     fuzz(folder, store, program, bad=True)
-    (name, fall), = store.falls().items()
+    name, = stored.violations(store)
     other = fuzzers.Fuzzer("wire_fuzz-fast", fake_fuzzer.write(
         folder / "fast"), store, program)
-    begin.begin(store, program, [other], lambda _: None)
-    assert store.falls()[name] == fall
-
-
-@with_store
-def test_falls_are_replayed_by_turns_and_the_others_are_named(
-        folder, store, program):
-    for i, signature in enumerate(("old: #", "older: #", "log_fuzz: leak")):
-        fall = falls.fall(signature, kind="input" if i == 2 else "schedule",
-                          inside_atlas=True)
-        fall["sightings"]["x"] = falls.sighting(
-            9 + i, "log_fuzz", 1, program.build, "", "")
-        store.add_fall(falls.replayed(fall, program.build, 9 - i, True))
-        store.add_exhibit(falls.name_of(signature), b"seed: 1\n", ".textproto")
-
-    def names(start):
-        return [falls.name_of(one) for one in start]
-
-    said = []
-    begin.look_at_known(store, program, {}, said.append)
-    assert [line.split(":")[0] for line in said] == [
-        *names(["older: #", "old: #"]), "not replayed (no trace, or the fuzz "
-        "target is not in this campaign)"], said
-    assert said[-1].endswith(names(["log_fuzz: leak"])[0])
-    with mock.patch.object(begin, "SECONDS", -1):
-        begin.look_at_known(store, program, {}, said.append)
-    assert said[-1].split(": ")[1].split() == names(
-        ["log_fuzz: leak", "older: #", "old: #"]), said
+    assert f"{name} (no engine wire_fuzz)" in replayed(store, program, other).sentence
+    assert stored.label(store, name) == "known"
 
 
 def test_targets_get_their_dictionary_and_their_options():
@@ -365,34 +353,25 @@ def test_a_fall_that_comes_back_by_another_way_is_red_and_can_be_shown(
         folder, store, program):
     """Its old inputs are shorter, and stay silent."""
     signature = "wire_fuzz: heap-use-after-free < raft::wire::Decode"
-    name = falls.name_of(signature)
-    fall = falls.fall(signature, kind="input", inside_atlas=True)
-    fall["sightings"]["x"] = falls.sighting(
-        1, "wire_fuzz", 1, {"sum": "old", "commit": "c1"}, "", "")
     other = Store(folder / "other")
     for each in (store, other):
-        each.add_fall(dict(fall, told={"x": 2}))
         for data in (b"1", b"2", b"3", b"4"):
-            each.add_exhibit(name, data, story="told")
-    for bad in (False, True):
-        begin.begin(store, program, [fuzzers.Fuzzer(
-            "wire_fuzz", fake_fuzzer.write(folder / "target", bad), store,
-            program)], lambda _: None)
-        assert falls.state(store.falls()[name]) == "fixed"
-    fuzzer, _ = fuzz(folder, store, program, bad=True)
-    assert falls.state(store.falls()[name]) == "returned"
-    finish.shorten(store, fuzzer, name, fall)
+            name = stored.add(each, signature, data, "told", kind="input", engine="wire_fuzz")
+    fuzzer = fuzzers.Fuzzer("wire_fuzz", fake_fuzzer.write(folder / "target", True), store, program)
+    assert not replayed(store, program, fuzzer).failing and stored.label(store, name) == "fixed"
+    fuzz(folder, store, program, bad=True)
+    finish.shorten(store, fuzzer, trace_set.shown(store, name))
     merge(store, other.path)
     merge(other, store.path)
     for each in (store, other):
-        shown = each.exhibits(name)[0]
+        shown = stored.files(each, name)[0]
         assert shown.read_bytes() == b"DIE" and story_of(shown).exists()
 
 
 @with_store
 def test_a_slow_input_is_no_fall(folder, store, program):
     fuzz(folder, store, program, bad=False, flags=["-report_slow_units=1"])
-    assert not store.falls()
+    assert not stored.violations(store)
     assert (store.path / "incubating/wire_fuzz" /
             records.digest("SLOW")).exists()
 
@@ -426,8 +405,7 @@ def test_what_falls_while_it_incubates_is_told(folder, store, program):
         folder / "target", bad=True), store, program)
     records.write_whole(store.path / "incubating/wire_fuzz/x", "DIE")
     Inputs(store, fuzzer, lambda _: None).hatch()
-    begin.begin(store, program, [fuzzer], lambda _: None)
-    assert [falls.is_news(one, ["next"]) for one in store.falls().values()] == [True]
+    assert list(replayed(store, program, fuzzer).failing.values()) == ["new"]
 
 
 @with_store
@@ -458,10 +436,7 @@ def test_exploring_goes_on_and_counts_nothing_twice(folder, store, program):
         explorer = Explorer(store, program, [model])
         explorer.command(budget, folder)
         explorer.checkpoint(model).touch()
-        (folder / "said").write_text(json.dumps(
-            {"search": STOPPED, "reason": "", "transitions": transitions,
-             "states": 2 * transitions}))
-        outcome = explorer.outcome(budget, folder, 3)
+        outcome = explorer.outcome(budget, folder, report(reason="", transitions=transitions, states=2 * transitions))
         assert (outcome.actions, outcome.states) == (made, 2 * made)
     assert not stale.exists()
 
@@ -470,10 +445,8 @@ def test_exploring_goes_on_and_counts_nothing_twice(folder, store, program):
 def test_a_model_that_fills_the_memory_is_incomplete(folder, store, program):
     explorer = Explorer(store, program, [folder / "large.model"])
     explorer.command(Budget(1, [1, 2]), folder)
-    (folder / "said").write_text(json.dumps(
-        {"search": STOPPED, "reason": "the memory limit was reached",
-         "states": 9, "transitions": 20}))
-    assert explorer.outcome(Budget(1, [1, 2]), folder, 3).incomplete == [
+    ran = report(reason="the memory limit was reached", states=9, transitions=20)
+    assert explorer.outcome(Budget(1, [1, 2]), folder, ran).incomplete == [
         "large (the memory limit was reached at 9 states)"]
     assert not explorer.unfinished()
 
@@ -482,10 +455,8 @@ def test_a_model_that_fills_the_memory_is_incomplete(folder, store, program):
 def test_an_interrupt_before_the_first_state_leaves_a_model_unfinished(folder, store, program):
     explorer = Explorer(store, program, [folder / "small.model"])
     explorer.command(Budget(1, [1, 2]), folder)
-    (folder / "said").write_text(json.dumps(
-        {"search": STOPPED, "reason": "the search was interrupted",
-         "states": 1, "transitions": 0}))
-    assert not explorer.outcome(Budget(1, [1, 2]), folder, 3).incomplete
+    ran = report(reason="the search was interrupted", states=1, transitions=0)
+    assert not explorer.outcome(Budget(1, [1, 2]), folder, ran).incomplete
     assert explorer.unfinished()
 
 

@@ -63,9 +63,11 @@ class Life:
         process.communicate()
 
     def call(self, *words):
-        return subprocess.run(
+        done = subprocess.run(
             (CAMPAIGN, *words, "--store", self.folder / "here"),
-            text=True, stdout=subprocess.PIPE, check=True).stdout
+            text=True, stdout=subprocess.PIPE)
+        assert done.returncode in (0, 1), done.stdout
+        return done.stdout
 
     def state(self):
         """Of the bug, as the report has it, where all is there once."""

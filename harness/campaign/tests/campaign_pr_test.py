@@ -10,14 +10,15 @@ import subprocess
 import tempfile
 from unittest import mock
 
-from harness.campaign import bisect, coverage, falls
+from harness.campaign import bisect, coverage
+from harness.campaign.findings import Findings
 from harness.campaign.commands import (batch, coverage_command, options,
                                        pr_command)
 from harness.campaign.engines import choose, engine, targets
 from harness.campaign.program import Program
 from harness.campaign.report import overview
 from harness.campaign.store import Store
-from harness.campaign.tests import fake_fuzzer, fake_raftproof
+from harness.campaign.tests import fake_fuzzer, fake_raftproof, stored
 from harness.support.case_filter import cases_in
 from harness.support.toolchain import tool
 
@@ -122,14 +123,11 @@ def test_a_diff_says_which_lines_changed(_):
         ("raft/a.cc", 2, 2), ("raft/a.cc", 41, 43), ("raft/b.cc", 1, 1)]
 
 
-class Tree:
+class Tree(bisect.OurTree):
     """Stands for one in which the merge base is built."""
 
     def __init__(self, programs):
         self.programs = programs
-
-    def program(self, commit, label):
-        return Program(self.built(commit, label))
 
     def built(self, commit, label, *options):
         if label not in self.programs:
@@ -139,29 +137,26 @@ class Tree:
 
 def test_what_falls_on_the_merge_base_too_does_not_count(folder):
     """Schedules, and inputs of a fuzz target with the build that saw them."""
-    store, red = Store(folder / "store"), {}
+    store, names = Store(folder / "store"), {}
     for name, signature, engine_name, data in (
-            ("old", "log_matching: #", "calm", "seed: 1\nbug: log_matching\n"),
-            ("fresh", "other: #", "calm", "seed: 1\nbug: other\n"),
-            ("crash", DEATH, "wire_fuzz", "DIE"),
-            ("mended", "wire_fuzz: leak", "wire_fuzz", "DIE"),
-            ("unbuilt", "log_fuzz: deadly", "log_fuzz-afl", "DIE"),
+            ("old", "log_matching: of # and #", "calm", b"seed: 1\nbug: log_matching\n"),
+            ("other key", "log_matching: #", "calm", b"seed: 1\nbug: log_matching\n"),
+            ("fresh", "other: #", "calm", b"seed: 1\nbug: other\n"),
+            ("crash", DEATH, "wire_fuzz", b"DIE"),
+            ("mended", "wire_fuzz: leak", "wire_fuzz", b"DIE"),
+            ("unbuilt", "log_fuzz: deadly", "log_fuzz-afl", b"DIE"),
             ("nothing", "calm: ended with 9", "calm", None)):
         kind = "input" if "_fuzz" in signature else "schedule"
-        red[name] = falls.fall(signature, kind=kind, inside_atlas=True)
-        red[name]["sightings"]["x"] = falls.sighting(
-            1, engine_name, 1, {"sum": "a", "commit": "b"}, "", "")
-        if data:
-            store.add_exhibit(name, data.encode())
+        names[name] = stored.add(store, signature, data, kind=kind, engine=engine_name)
     tree = Tree({
         "//harness:raftproof": fake_raftproof.write(folder / "old",
                                                     bug="log_matching"),
         "//raft/wire:wire_fuzz": fake_fuzzer.write(folder / "wire", bad=True)})
-    said = []
-    change = Program(fake_raftproof.write(folder / "new"))
-    left = pr_command.not_on_the_base(store, tree, "c1", change, red, said.append)
-    assert list(left) == ["fresh", "mended", "unbuilt", "nothing"], said
-    assert ("unbuilt counts as new because it cannot be checked on the merge "
+    said, findings = [], Findings(store, {}, print)
+    findings.failing = set(names.values())
+    pr_command.excuse_those_of_the_base(tree, "c1", names.values(), findings, said.append)
+    assert [name for name in names if names[name] not in findings.failing] == ["old", "crash"], said
+    assert (f"{names['unbuilt']} counts as new because it cannot be checked on the merge "
             "base: c1") in said
 
 
@@ -169,7 +164,7 @@ def test_the_report_agrees_that_what_is_old_does_not_count(folder):
     program = fake_raftproof.write(folder / "bad", bug="log_matching", every=5)
     parser = options.parser_of_campaigns("")
     parser.set_defaults(seconds=60)
-    for judge, code, verdict in ((lambda *_: {}, 0, "green"), (None, 1, "red")):
+    for judge, code, verdict in ((lambda seen, _: seen.findings.failing.clear() or [], 0, "green"), (None, 1, "red")):
         store = folder / verdict
         words = ["--program", program, "--store", store, "--runs", "99"]
         with contextlib.redirect_stdout(None):
@@ -191,8 +186,8 @@ def test_engines_that_reach_the_change_come_first(folder):
         one.name = name
         one.target = "_fuzz" in name and targets.target_of(name) or None
     asked = argparse.Namespace(base="main", engines=["all"], strategy=None, base_program=None, build=None)
-    with mock.patch.multiple(pr_command, git=lambda *_: DIFF,
-                             merge_base=lambda _: "main"), mock.patch.object(
+    with mock.patch.multiple(pr_command, git=mock.Mock(run=lambda *_: DIFF),
+                             merge_base=lambda *_: "main"), mock.patch.object(
                                  pr_command.choose, "choose",
                                  lambda *_: engines):
         pr_command.pick(store, Program(fake_raftproof.write(folder / "good")), asked, (), lambda _: None)
@@ -205,7 +200,7 @@ def test_a_disk_that_is_full_at_the_end_is_said_and_nothing_is_built(folder):
     words = ["--program", str(fake_raftproof.write(folder / "good")), "--store",
              str(folder / "store"), "--runs", "1", "--for", "1m"]
     full, judge = OSError(errno.ENOSPC, "full"), mock.Mock()
-    for where, code in (("fix_search.confirm", 3), ("commands.batch.begin", 2)):
+    for where, code in (("finish.shorten_each", 3), ("commands.batch.recover", 2)):
         with mock.patch(f"harness.campaign.{where}", side_effect=full):
             assert batch.campaign(options.parser_of_campaigns(""), words, "pr",
                                   choose.choose, judge) == code

@@ -7,18 +7,21 @@ import math
 import os
 import pathlib
 import random
+import shutil
 import subprocess
 import tempfile
+from unittest import mock
 from xml.etree import ElementTree
 
 from harness.campaign import (bisect, coverage, falls, migration, promote,
-                              sightings)
-from harness.campaign.commands import opening, report_command, trace_command
+                              sightings, trace_set)
+from harness.campaign.commands import opening, report_command
 from harness.campaign.program import Program
 from harness.campaign.report import (estimate, junit, markdown, overview, page,
                                      sarif, tree, unseen)
-from harness.campaign.store import Refused, Store, story_of
-from harness.campaign.tests import fake_fuzzer, fake_raftproof, forked
+from harness.campaign.trace_set import story_of
+from harness.campaign.store import Refused, Store
+from harness.campaign.tests import fake_fuzzer, fake_raftproof, forked, stored
 from harness.support.case_filter import cases_in
 from harness.support.paths import ROOT
 
@@ -51,17 +54,13 @@ def any_run(name, **more):
 
 def view_of(folder, signatures=(), **more):
     store = Store(folder, lambda _: None)
-    store.add_run(any_run("night", **more))
+    names = [falls.name_of(signature) for signature in signatures]
+    store.add_run(any_run("night", **{"failing": names, "states": dict.fromkeys(names, falls.NEW), **more}))
     store.add_seen({"a": [RUN], "b": [RUN, sightings.run_of(32)],
                     "meeting|MsgApp|StateLeader|voter": [RUN]})
     store.join("coverage.json", coverage.join, COVERAGE)
     for signature in signatures:
-        fall = falls.fall(signature, kind="schedule", inside_atlas=False)
-        fall["sightings"]["night"] = falls.sighting(
-            1e9, "pct", 7, BUILD, "ci/raftproof run --seed 7", NASTY)
-        store.add_fall(fall)
-        store.add_exhibit(falls.name_of(signature), b"\nactions {",
-                          ".textproto", NASTY)
+        stored.add(store, signature, b"\nactions {", NASTY, evidence=NASTY, inside=False)
     return overview.overview(store)
 
 
@@ -81,8 +80,7 @@ def test_the_verdict_says_what_matters_most(folder):
     unfit = view_of(folder / "unfit")
     assert (unfit["verdict"], unfit["never"]) == ("unfit", ["cut"])
     # Also on the merge base of a pull request.
-    old = view_of(folder / "old", ["log_matching: #"], could={},
-                  excused=[falls.name_of("log_matching: #")])
+    old = view_of(folder / "old", ["log_matching: #"], could={}, failing=[])
     assert old["verdict"] == "green", old["falls"]
     assert '"level": "note"' in sarif.sarif(old)
     green = view_of(folder / "green", could={})
@@ -93,10 +91,8 @@ def test_the_verdict_says_what_matters_most(folder):
 def test_a_fuzz_input_gets_a_command_for_the_folder_of_the_report(folder):
     store = Store(folder / "store", lambda _: None)
     store.add_run(any_run("night"))
-    fall = falls.fall("wire_fuzz: crash", kind="input", inside_atlas=True)
-    fall["sightings"]["night"] = falls.sighting(1e9, "wire_fuzz", 7, BUILD, "", "")
-    store.add_fall(fall)
-    store.add_exhibit(falls.name_of("wire_fuzz: crash"), b"x", "", None)
+    stored.add(store, "wire_fuzz: crash", b"x", kind="input", engine="wire_fuzz")
+    (folder / "report").mkdir()
     row, = report_command.write_report(store, folder / "report", None, print)["falls"]
     assert row["replay"].endswith(f':wire_fuzz -- "$PWD"/{row["file"]}'), row["replay"]
     assert (folder / "report" / row["file"]).read_bytes() == b"x"
@@ -106,10 +102,10 @@ def test_a_fuzz_input_gets_a_command_for_the_folder_of_the_report(folder):
 def test_the_verdict_hides_nothing_that_was_not_done(folder):
     assert overview.overview(Store(folder / "empty"))["verdict"] == "unfit"
     part = view_of(folder / "part", ["x: #"], could={}, how="interrupted",
-                   shard=[2, 4], excused=[falls.name_of("x: #")])
+                   shard=[2, 4], failing=[])
     assert (part["verdict"], part["sentence"]) == (
-        "unfit", "only 1 of 4 shards are in the store (missing: 1, 3-4); shard 2 "
-        "did not finish (interrupted); 1 known violation not fixed, which can "
+        "unfit", "only 1 of 4 shards are in the store (missing: 1, 3-4); run them, and add their "
+        "stores with `ci/campaign merge`; shard 2: the campaign did not finish (interrupted); 1 known violation not fixed, which can "
         "hide other bugs with the same signature"), part
     dead = view_of(folder / "dead", could={}, engines={
         "pct": dict(any_run("")["engines"]["pct"], died=1)})
@@ -131,35 +127,36 @@ def test_known_violations_must_end_a_clear_minority_of_the_runs(folder):
             ("green", (5, 20)), ("unfit", (6, 20)), ("green", (40, 100)), ("unfit", (41, 100)),
             ("green", (4900, 10_000)), ("green", (1, 4)), ("green", (0, 0)),
             ("green", (0, 1000), (19, 19)), ("unfit", (0, 1000), (11, 20)))):
-        view = view_of(folder / str(number), ["x: #"], could={}, excused=[name], clusters={
+        view = view_of(folder / str(number), ["x: #"], could={}, failing=[], clusters={
             backend: {"runs": made, "ended": {name: ended}}
             for backend, (ended, made) in zip(("core", "node"), backends)})
         assert view["verdict"] == verdict, (backends, view["sentence"])
 
 
 @with_folder
-def test_a_fall_of_a_shard_with_a_build_of_its_own_is_new(folder):
-    view_of(folder, ["x: #"], shard=[1, 2])
+def test_a_report_takes_the_worst_of_its_shards(folder):
+    view_of(folder, ["x: #"], shard=[1, 2], could={})
     store = Store(folder)
-    fall, = store.falls().values()
-    store.add_fall(dict(fall, told={"night": 1e9}, inside_atlas=True))
-    store.add_run(any_run("other", shard=[2, 2], began=1e9 + 1,
-                          build=dict(BUILD, sum="def")))
+    store.add_run(any_run("other", shard=[2, 2], began=1e9 + 1, could={}, build=dict(BUILD, sum="def")))
+    trace_set.mark(store, name := falls.name_of("x: #"), stored.traces(store, name)[0].file)
     assert overview.overview(store)["verdict"] == "red"
+    shutil.rmtree(folder / "falls")
+    row, = overview.overview(store)["falls"]
+    assert (row["name"], row["red"]) == (name, True), row
 
 
 @with_folder
-def test_each_form_names_the_store_and_what_is_no_bug(folder):
+def test_each_form_has_the_replay_and_what_is_no_bug(folder):
     view = view_of(folder, ["x: #"])
     for form in (page.page, markdown.markdown, junit.junit, sarif.sarif):
         said = form(view)
-        assert f"{falls.name_of('x: #')} --store {folder.resolve()}" in said
+        assert f"{ROOT}/ci/raftproof replay {falls.name_of('x: #')}.textproto" in said
         assert "outside the fault model" in said, form
 
 
 @with_folder
 def test_runs_that_fell_say_nothing_of_other_bugs(folder):
-    left = view_of(folder, ["x: #", "y: #"])["residual"]
+    left = view_of(folder, clusters={"core": {"runs": 1000, "ended": {"x": 1, "y": 1}}})["residual"]
     assert left["runs"] == 998, left
     assert math.isclose(dict(left["missed"])[1000], 0.999**998), left
 
@@ -281,35 +278,33 @@ def test_bisecting_blames_no_commit_that_may_be_innocent():
             if answers[int(commit)] == "?":
                 raise bisect.Unbuilt(commit)
             return answers[int(commit)] == "x"
-        return trace_command.blame(list("0123"), falls_at)
+        return bisect.blame(list("0123"), falls_at)
 
     assert blame(".xxx") == "first bad commit: 1"
     assert blame(".??x") == "first bad commit: 3 or 2 or 1"
+    assert blame("?xxx") == "first bad commit: 1"
     assert blame("xxxx").startswith("the violation already reproduces at 0")
     assert blame("....") == "the violation does not reproduce at 3"
 
 
 @with_folder
-def test_bisecting_steps_over_commits_where_something_else_falls(folder):
-    trace = folder / "trace.textproto"
-    trace.write_text("format: 1\nseed: 3\nbug: x\nactions { verb: TICK }\n")
-    bad = Program(fake_raftproof.write(folder / "bad", bug="x"))
-    good = Program(fake_raftproof.write(folder / "good"))
-    assert bisect.falls_with(bad, trace, "x")
-    assert not bisect.falls_with(good, trace, "x")
-    try:
-        bisect.falls_with(bad, trace, "y")
-    except bisect.Unbuilt:
-        return
-    raise AssertionError("it was judged")
+def test_bisecting_steps_over_a_stale_replay_and_another_violation(folder):
+    def falls_at(bug, signature, text=""):
+        store = Store(folder / f"{signature}{text}")
+        name = stored.add(store, signature, f"seed: 3\nbug: x\n{text}".encode())
+        tree = mock.Mock(program=lambda *_: Program(fake_raftproof.write(folder / "program", bug=bug)))
+        try:
+            return bisect.falls_at(tree, "c1", stored.traces(store, name))
+        except bisect.Unbuilt:
+            return None
+
+    assert falls_at("x", "x: of # and #") is True and falls_at("", "x: of # and #") is False
+    assert falls_at("x", "x: another key") is None and falls_at("", "x: of # and #", "stale") is None
 
 
 @with_folder
-def test_an_earlier_program_serves_only_for_bisecting(folder):
-    trace = folder / "trace.textproto"
-    trace.write_text("format: 1\nseed: 3\nbug: x\nfingerprints: [0]\n")
-    earlier = Program(fake_raftproof.write(folder / "earlier", bug="x", reads_traces=False))
-    assert bisect.falls_with(earlier, trace, "x")
+def test_a_program_of_an_earlier_release_is_refused(folder):
+    earlier = Program(fake_raftproof.write(folder / "earlier", is_current=False))
     options = argparse.Namespace(subject=None, store=folder / "store", program=earlier.path)
     try:
         opening.open_for_campaign(options, print)
@@ -348,7 +343,7 @@ def test_commands_write_files_and_name_a_fall_by_its_beginning(folder):
         return done.returncode, done.stdout
 
     code, said = ask("report", "--program", program)
-    assert code == 0 and said.startswith("Failed: 1 new violation"), said
+    assert code == 1 and said.splitlines()[-1].startswith("Failed: 1 new violation"), said
     names = {path.name for path in (folder / "store/report").iterdir()}
     fall = falls.name_of("log_matching: #")
     assert names == {f"{fall}.html", f"{fall}.textproto"} | {
@@ -359,17 +354,13 @@ def test_commands_write_files_and_name_a_fall_by_its_beginning(folder):
     (folder / f"store/report/{fall}.html").unlink()
     assert (folder / "summary").read_text().startswith("## Failed: ")
     store = Store(folder / "store")
-    store.add_fall(dict(store.falls()[fall], told={"night": 1e9}))
     code, said = ask("trace", "log_", "--program", program)
     assert code == 0 and "log_matching: </pre>" in said, said
     assert said.startswith("New violation") and "outside the fault model" in said, said
     assert (folder / f"store/report/{fall}.html").exists()
-    for path in store.exhibits(fall):
-        path.unlink()
-    store.add_exhibit(fall, b"seed: 1" + b"\nactions {" * 9, ".textproto",
-                      "No short way was found, that time.")
+    stored.replace(store, fall, b"seed: 1" + b"\nactions {" * 9)
     ask("trace", "log_", "--program", program, "--minimize")
-    assert store.exhibits(fall)[0].read_text().count("actions {") == 2
+    assert stored.files(store, fall)[0].read_text().count("actions {") == 2
     code, said = ask("trace", "nothing")
     assert code == 2 and "matches 'nothing'; choose from log_" in said
 
@@ -377,13 +368,8 @@ def test_commands_write_files_and_name_a_fall_by_its_beginning(folder):
 @with_folder
 def test_an_input_is_replayed_made_short_and_promoted_when_it_is_mended(folder):
     store = Store(folder / "store")
-    fall = falls.fall("wire_fuzz: heap-use-after-free < raft::wire::Decode",
-                      kind="input", inside_atlas=True)
-    fall["sightings"]["night"] = falls.sighting(
-        1e9, "wire_fuzz", 0, BUILD, "wire_fuzz FILE", "")
-    store.add_fall(fall)
-    name = falls.name_of(fall["signature"])
-    store.add_exhibit(name, b"to DIE of")
+    name = stored.add(store, "wire_fuzz: heap-use-after-free < raft::wire::Decode", b"to DIE of",
+                      kind="input", engine="wire_fuzz")
     bad, good = (fake_fuzzer.write(folder / f"{bad}", bad)
                  for bad in (True, False))
 
@@ -399,11 +385,15 @@ def test_an_input_is_replayed_made_short_and_promoted_when_it_is_mended(folder):
     code, said = ask("--program", good)
     assert code == 0 and "does not reproduce" in said, said
     code, said = ask("--program", bad, "--minimize")
-    assert code == 0 and store.exhibits(name)[0].read_bytes() == b"DIE", said
-    assert "44 49 45" in story_of(store.exhibits(name)[0]).read_text()
+    assert code == 0 and stored.files(store, name)[0].read_bytes() == b"DIE", said
+    assert "44 49 45" in story_of(stored.files(store, name)[0]).read_text()
+    code, said = ask("--program", good, "--acknowledge", folder / "known")
+    assert code == 2 and "no trace of" in said and not (folder / "known").exists(), said
+    code, said = ask("--program", bad, "--acknowledge", folder / "known")
+    assert code == 0 and (folder / f"known/{name}.input").read_bytes() == b"DIE", said
     code, said = ask("--program", bad, "--promote")
     assert code == 2 and "still reproduces" in said, said
-    for path in store.exhibits(name):
+    for path in stored.files(store, name):
         path.unlink()
     code, said = ask("--minimize")
     assert code == 2 and "has no trace or input to replay" in said, said

@@ -13,11 +13,12 @@ import subprocess
 import tempfile
 import time
 
-from harness.campaign import records, runs, slices
+from harness.campaign import records, runs
 from harness.campaign.commands import batch
 from harness.campaign.merge import doubled
-from harness.campaign.store import Store, story_of
-from harness.campaign.tests import fake_raftproof, forked
+from harness.campaign.trace_set import story_of
+from harness.campaign.store import Store
+from harness.campaign.tests import fake_raftproof, forked, stored
 from harness.campaign.tests.campaign_life_test import Life
 from harness.support.case_filter import cases_in
 from harness.support.paths import ROOT
@@ -60,18 +61,18 @@ def test_a_bug_is_new_known_fixed_and_returned():
     expect(campaign("life", "bad"), 1, "New violation log_matching-",
            "A node <b>fell</b>.", "ci/campaign trace log_matching-")
     expect(campaign("life", "bad"), 1, "still reproduces", "Failed: 1 known violation",
-           "pass that as --acknowledged:\n    log_matching-06c596c5\n")
+           "trace log_matching-06c596c5 --acknowledge acknowledged --program")
     expect(campaign("life", "rare", runs=1), 1, "still reproduces")
     expect(campaign("life", "bad", "--acknowledged", "list"), 0, "still reproduces",
            "No new violations; 1 known violation not fixed, which can hide other bugs")
-    expect(campaign("life", "good"), 0, "does not reproduce since")
+    expect(campaign("life", "good"), 0, "does not reproduce")
     expect(campaign("life", "bad"), 1, "Regression log_matching-")
-    expect(campaign("life", "bad"), 1, "Regression log_matching-")  # Until it is mended.
+    expect(campaign("life", "bad"), 1, "still reproduces")
 
 
 def report(store):
     return subprocess.run((CAMPAIGN, "report", "--store", FOLDER / store, "--program", FOLDER / "good"),
-                          text=True, stdout=subprocess.PIPE, check=True).stdout
+                          text=True, stdout=subprocess.PIPE).stdout.splitlines()[-1]
 
 
 def test_a_known_violation_that_ends_most_runs_must_be_fixed_first():
@@ -79,7 +80,7 @@ def test_a_known_violation_that_ends_most_runs_must_be_fixed_first():
     advice = "Inconclusive: known violations ended 100 of 100 runs", "; fix log_matching-06c596c5 first"
     expect(campaign("most", "always", *words), 3, *advice)
     expect((0, report("most")), 0, *advice)
-    expect(campaign("most", "always", *words, "--until-violation"), 0, "No new violations")
+    expect(campaign("most", "always", *words, "--until-violation", runs=20), 3, "ended 20 of 20 runs")
 
 
 def test_a_shard_judges_itself_and_the_report_judges_all():
@@ -92,7 +93,7 @@ def test_a_shard_judges_itself_and_the_report_judges_all():
     assert shard(1).startswith("Inconclusive: only 2 of 3") and shard(3).startswith("Passed")
     # A repeated shard that is killed before its first result.
     process = start("parts", "stays", "--seed", "7", "--shard", "2/3", runs=10**6)
-    wait_for(lambda: list((FOLDER / "parts").glob("work/*/slot-*/said")))
+    wait_for(lambda: list((FOLDER / "parts").glob("work/*/slot-*")))
     process.kill()
     process.communicate()
     assert report("parts").startswith("Inconclusive") and shard(2).startswith("Passed")
@@ -101,7 +102,7 @@ def test_a_shard_judges_itself_and_the_report_judges_all():
 def test_every_advice_names_the_store_and_no_key_is_printed():
     _, said = campaign("advice", "bad")
     advice = [line for line in said.splitlines() if "campaign trace" in line]
-    assert len(advice) == 2, said  # Once it is minimized, and in the summary.
+    assert len(advice) == 3, said  # Once it is minimized, and twice in the summary.
     assert all(line.endswith(f"--store {FOLDER.resolve()}/advice")
                for line in advice), said
     assert "of # and #" not in said, said
@@ -110,11 +111,8 @@ def test_every_advice_names_the_store_and_no_key_is_printed():
 def test_a_bug_is_not_mended_by_states_that_differ():
     expect(campaign("states", "bad"), 1, "new: log_matching")
     store = Store(FOLDER / "states")
-    name, = store.falls()
-    for path in store.exhibits(name):
-        text = path.read_bytes() + b"fingerprints: [0]\n"
-        path.unlink()
-        store.add_exhibit(name, text, ".textproto")
+    name, = stored.violations(store)
+    stored.replace(store, name, stored.files(store, name)[0].read_bytes() + b"fingerprints: [0]\n")
     expect(campaign("states", "bad"), 1, "still reproduces")
 
 
@@ -168,7 +166,7 @@ def test_a_campaign_that_is_killed_twice_loses_nothing_and_repeats_nothing():
     assert all(runs.total(run, "runs") for run in done), done
     assert not list(doubled(store)) and not any(
         run["twice"] for run in done), done
-    assert len(store.falls()) == 1
+    assert len(stored.violations(store)) == 1
     assert not list(work.glob("*/journal"))
 
 
@@ -184,16 +182,10 @@ def test_what_fell_just_before_a_kill_is_found_in_its_files():
     expect(campaign("cut", "bad", runs=1), 1, "log_matching: of 1 and 2")
 
 
-def test_a_slice_whose_campaign_died_during_the_fork_does_not_start():
-    for parent, code in (os.getpid(), 0), (-1, -signal.SIGKILL):
-        assert subprocess.call(
-            ("true",), preexec_fn=lambda: slices.dies_with_its_parent(parent)) == code
-
-
 def test_signals_end_it_in_seconds_with_everything_kept():
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         process = start("asked", "stays", runs=10**6)
-        wait_for(lambda: list((FOLDER / "asked").glob("work/*/slot-*/said")))
+        wait_for(lambda: list((FOLDER / "asked").glob("work/*/slot-*")))
         time.sleep(0.5)
         asked = time.monotonic()
         process.send_signal(number)
@@ -213,10 +205,10 @@ def test_what_an_ended_campaign_had_no_time_for_is_done_by_the_next():
         wait_for(program.with_suffix(".py.hangs").exists)
         process.send_signal(number)
         process.communicate(timeout=60)
-        (name, _), = store.falls().items()
+        (name, _), = stored.violations(store).items()
         assert not list(store.path.glob("falls/*/*.story.txt"))
         expect(campaign(store.path, "rare", runs=1), 1, "still reproduces", "minimizing 1 violation")
-        shortest = store.exhibits(name)[0]
+        shortest = stored.files(store, name)[0]
         assert shortest.name.startswith("00000002-"), shortest
         assert story_of(shortest).exists()
 
@@ -240,8 +232,8 @@ def test_two_campaigns_on_one_store_lose_nothing():
         process.communicate(timeout=120)
     assert [process.returncode for process in both] == [1, 1]
     store = Store(FOLDER / "both")
-    fall, = store.falls().values()
-    assert len(store.runs()) == len(fall["sightings"]) == 2, fall
+    fall, = stored.violations(store).values()
+    assert [len(run["failing"]) for run in store.runs().values()] == [1, 1], fall
     assert not list(doubled(store))
 
 
@@ -265,7 +257,9 @@ def test_the_files_that_a_campaign_wrote_are_all_that_it_must_hand_in():
             (shard / name).unlink()
     subprocess.run((CAMPAIGN, "merge", "--store", home, shard),
                    stdout=subprocess.DEVNULL, check=True)
-    assert files(home) == whole != files(shard)
+    # A merge deletes no trace, and the record lists them all.
+    assert whole != files(shard) and {name for name in whole if files(home)[name] != whole[name]} <= {
+        pathlib.Path("falls/log_matching-06c596c5.json")}
 
 
 def test_ten_shards_become_one_store_in_any_order():
@@ -400,7 +394,7 @@ def test_a_terminal_that_hangs_up_ends_it_in_good_order():
     ours, theirs = pty.openpty()
     process = start("hung-up", "stays", runs=10**6, stderr=theirs)
     os.close(theirs)
-    wait_for(lambda: list((FOLDER / "hung-up").glob("work/*/slot-*/said")))
+    wait_for(lambda: list((FOLDER / "hung-up").glob("work/*/slot-*")))
     os.close(ours)
     process.stdout.close()
     process.send_signal(signal.SIGHUP)
@@ -413,7 +407,7 @@ def main():
     global FOLDER
     with tempfile.TemporaryDirectory() as folder:
         FOLDER = pathlib.Path(folder)
-        (FOLDER / "list").write_text("log_matching-06c596c5\n")
+        records.write_whole(FOLDER / "list/log_matching-06c596c5.textproto", "seed: 1\nbug: log_matching\n")
         fake_raftproof.write(FOLDER / "good")
         fake_raftproof.write(FOLDER / "bad", bug="log_matching", every=8)
         fake_raftproof.write(FOLDER / "rare", bug="log_matching", every=10**9)

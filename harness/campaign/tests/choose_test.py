@@ -31,14 +31,14 @@ class ChooseTest(unittest.TestCase):
 
         chosen, self.printed = [], io.StringIO()
 
-        def begin(store, program, engines, say):
+        def campaign(store, plan, engines, *_):
             chosen.extend(engines)
             raise OSError("enough")
 
         with (mock.patch.multiple(build, built=built, why_no_fuzzers=lambda: self.no_fuzzers),
               mock.patch.object(targets, "built_already", return_value={"wire_fuzz": self.program}),
-              mock.patch.object(pr_command, "git", return_value=""),
-              mock.patch.object(batch, "begin", begin), contextlib.redirect_stderr(self.printed)):
+              mock.patch.object(pr_command.git, "run", return_value=""),
+              mock.patch.object(batch, "Campaign", campaign), contextlib.redirect_stderr(self.printed)):
             main(["--store", str(self.folder / self.store), *words], "")
         self.assertIn("enough", self.printed.getvalue())
         self.chosen = {engine.name: engine for engine in chosen}

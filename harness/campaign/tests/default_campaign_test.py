@@ -14,12 +14,14 @@ import unittest
 from unittest import mock
 from xml.etree import ElementTree
 
-from harness.campaign import falls, promote
+from harness.campaign import promote
 from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.commands.canary_command import MUTANTS
 from harness.campaign.engines import choose, models, table
 from harness.campaign.program import Program
-from harness.campaign.store import Store, story_of
+from harness.campaign.trace_set import story_of
+from harness.campaign.store import Store
+from harness.campaign.tests import stored
 from harness.support.paths import ROOT
 from harness.support.stored_traces import flaws
 
@@ -85,9 +87,9 @@ class DefaultCampaignTest(unittest.TestCase):
         done = self.campaign("--until-violation", program=MUTANT, code=1)
         self.assertIn(f"New violation {INVARIANT}-", done.stdout)
         store = Store(self.store)
-        (name, record), = store.falls().items()
-        self.assertIn(falls.sample(record)["engine"], ("mixed", "node", "rapidcheck"))
-        shortest = store.exhibits(name)[0]
+        (name, record), = stored.violations(store).items()
+        self.assertIn(record["first"]["engine"], ("mixed", "node", "rapidcheck"))
+        shortest = stored.files(store, name)[0]
         self.assertIn(INVARIANT, story_of(shortest).read_text())
         done = self.command("trace", name, "--store", self.store, program=MUTANT)
         self.assertIn(f"{INVARIANT} violated at action", done.stdout + done.stderr)

@@ -2,7 +2,7 @@
 a thousand runs take it a second.
 
 `write` makes a program. With a bug, one run in `every` falls, and the traces of
-this bug fall again; without it they are silent. One that stays ends only when it
+this bug fall again; without it they are silent, or stale if they have that word. One that stays ends only when it
 is asked to. One that `hangs` in a command makes the file PROGRAM.hangs there.
 One with a `workload` is the program of a state machine.
 """
@@ -40,10 +40,13 @@ words = sys.argv[2:]
 OUTSIDE = ["reused ids"] * ("reuse_ids=on" in words)
 
 def option(name, default=None):
+    for word in words:
+        if word.startswith(name + "="):
+            return word[len(name) + 1:]
     return words[words.index(name) + 1] if name in words else default
 
 def trace(seed, length):
-    lines = ['format: 1', 'seed: %d' % seed, 'bug: %s' % BUG]
+    lines = ['format: 1', 'seed: %d' % seed, 'bug: %s' % BUG] + ['outside'] * len(OUTSIDE)
     return "\\n".join(lines + ["actions {{ verb: TICK }}"] * length) + "\\n"
 
 def violation(bug):
@@ -58,17 +61,22 @@ def replay():
         return recorded
     if "--keep" in words:
         open(option("--keep"), "w").write(trace(3, recorded["actions"]))
-    elif "fingerprints: [0]" in text and "--ignore-fingerprints" not in words:  # Of another build.
+    elif "fingerprints: [0]" in text and not {{"--ignore-fingerprints", "--regression"}} & set(words):
         return dict(violation=None, differs_at=1)
     fell = BUG and "bug: %s\\n" % BUG in text
     seed = int(text.split("seed: ")[1].split()[0])
+    stale = "some actions do not apply" * (not fell and "stale" in text)
+    same = option("--signature") in (None, violation(BUG)["signature"])
     return dict(violation=violation(BUG) if fell else None, seed=seed,
-                strategy="calm", outside_fault_model=[], actions=3, no_ops=0,
+                result=("same" if same else "other") if fell else "stale" if stale else "pass",
+                findings=[dict(violation(BUG), own_seed=True, trace=words[0])] * bool(fell),
+                why_stale=stale, lacks_check=False,
+                strategy="calm", outside_fault_model=["reused ids"] * ("outside" in text), actions=3, no_ops=0,
                 milestones=dict(elected=2), recorded=recorded)
 
 def minimize():
     out = option("--out")
-    open(out, "w").write(trace(7, 2))
+    open(out, "w").write(trace(7, 2) + "outside\\n" * ("outside" in open(words[0]).read()))
     story = out.replace(".textproto", ".story.txt")
     open(story, "w").write("A node <b>fell</b>.\\n")
     return dict(actions=2, trace=out, story=story)
@@ -128,7 +136,7 @@ if sys.argv[1] == "explain":
                           program=dict(stop_signal="SIGTERM",
                                        options=dict(explore=["--from-runs"] * {explores},
                                                     rapidcheck=["--runs"],
-                                                    replay=["--facts"] * {reads_traces})),
+                                                    replay=["--signature"] * {is_current})),
                           invariants=[dict(name="soft")],
                           **dict(subject=WORKLOAD) if WORKLOAD else {{}})))
     sys.exit(0)
@@ -156,12 +164,12 @@ print(dumps(commands[sys.argv[1]]()))
 
 
 def write(path, bug="", every=300, dies=False, stays=False, enough=10**9,
-          hangs="", explores=False, workload="", reads_traces=True):
+          hangs="", explores=False, workload="", is_current=True):
     """Writes the program. Returns its path."""
     path = pathlib.Path(path)
     path.write_text(textwrap.dedent(PROGRAM).format(
         python=sys.executable, bug=bug, every=every, dies=dies,
         stays=stays, enough=enough, hangs=hangs, explores=explores, search=SEARCH,
-        workload=workload, reads_traces=reads_traces))
+        workload=workload, is_current=is_current))
     path.chmod(0o755)
     return path

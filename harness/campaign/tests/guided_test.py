@@ -17,9 +17,9 @@ import tempfile
 import time
 import unittest
 
-from harness.campaign import falls, guides
+from harness.campaign import guides
 from harness.campaign.store import Store
-from harness.campaign.tests import forked
+from harness.campaign.tests import forked, stored
 from harness.support.case_filter import STATISTICS
 from harness.support.paths import ROOT
 
@@ -155,8 +155,8 @@ class CampaignTest(Case):
     def test_the_stored_command_of_a_violation_reproduces_it(self):
         self.call(*self.command("a", "--engines", "guided", "--set", "reuse_ids=on",
                                 "--runs", "600"), code=1)
-        commands = {record["signature"]: shlex.split(falls.sample(record)["command"])
-                    for record in Store(self.folder / "a").falls().values()}
+        commands = {record["signature"]: shlex.split(record["first"]["command"])
+                    for record in stored.violations(self.folder / "a").values()}
         self.assertTrue(any("--vary" in command for command in commands.values()))
         for signature, command in commands.items():
             found, = self.report(*command[2:], code=1)["violations"]

@@ -1,9 +1,12 @@
-"""A violation counts until it is fixed or acknowledged: through damage, in a CI run of
-several campaigns, and in the stores of several programs."""
+"""A violation counts until it is fixed, retired or acknowledged: through damage, in a CI
+run of several campaigns, and in the stores of several programs."""
 
+import datetime
 import json
 import os
 import pathlib
+import re
+import shlex
 import shutil
 import signal
 import subprocess
@@ -12,9 +15,9 @@ import time
 import unittest
 from unittest import mock
 
-from harness.campaign import attempts, records
+from harness.campaign import attempts, records, settings
 from harness.campaign.store import Store
-from harness.campaign.tests import fake_raftproof
+from harness.campaign.tests import fake_raftproof, old_stores, stored
 from harness.support.installation import NO_CHECKOUT
 from harness.support.paths import ROOT
 
@@ -33,7 +36,6 @@ class LastingViolationsTest(unittest.TestCase):
         self.write("good")
         self.write("bad", bug="log_matching", every=1)
         self.write("rare", bug="log_matching", every=10**9)
-        (self.work / "list").write_text(f"{NAME}\n")
 
     def write(self, name, **options):
         fake_raftproof.write(self.work / name, **options)
@@ -52,64 +54,158 @@ class LastingViolationsTest(unittest.TestCase):
         return self.call(code, *self.search(*words, **options))
 
     def report(self, *words, store="store", before=()):
-        self.call(0, "report", "--out=report", *(("--store", store) if store else ()), *words, before=before)
-        return json.loads((self.work / "report/report.json").read_text())
+        done = subprocess.run((*before, ROOT / "ci/campaign", "report", "--out=report", *words,
+                               *(("--store", store) if store else ())), cwd=self.work, capture_output=True, check=False)
+        view = json.loads((self.work / "report/report.json").read_text())
+        self.assertEqual(done.returncode, {"green": 0, "red": 1, "unfit": 3}[view["verdict"]], done)
+        return view
+
+    def follow(self, text, code=0):
+        """Runs the last command that the text names."""
+        return self.call(code, *shlex.split(text.split("`")[-2])[2:])
 
     def test_a_trace_without_its_record_is_replayed(self):
         self.campaign(1, "bad")
-        shutil.copytree(self.store, self.work / "whole")
-        for damage in pathlib.Path.unlink, lambda path: path.write_text(path.read_text()[:40]):
-            for program, code in ("rare", 1), ("good", 0):
-                shutil.rmtree(self.store)
-                shutil.copytree(self.work / "whole", self.store)
-                damage(self.store / f"falls/{NAME}.json")
-                self.assertIn(f"has lost the record or the trace of {NAME}", self.report()["sentence"])
-                self.campaign(code, program)
-                self.assertEqual(self.report()["verdict"], ("green", "red")[code])
-        self.assertIn("restored its record", self.campaign(1, "rare"))
-
-    def test_a_lost_violation_is_inconclusive_until_it_is_restored_or_acknowledged(self):
-        self.campaign(1, "bad")
         whole = self.store.rename(self.work / "whole")
-        for lost in "falls", f"falls/{NAME}":
+        for program, code in ("rare", 1), ("good", 0):
             shutil.copytree(whole, self.store)
-            shutil.rmtree(self.store / lost)
-            for _ in range(2):
-                self.assertIn("merge COPY", self.campaign(3, "rare"))
-                self.assertEqual(self.report()["verdict"], "unfit")
-            self.campaign(0, "rare", "--acknowledged=list")
-            self.assertEqual(self.report()["verdict"], "green")
-            self.call(0, "merge", "whole", "--store=store")
-            self.campaign(1, "rare")
+            (self.store / f"falls/{NAME}.json").unlink()
+            self.assertEqual(self.report()["verdict"], "red")
+            self.campaign(code, program)
+            self.assertEqual(self.report()["verdict"], ("green", "red")[code])
+            self.assertEqual((self.store / f"falls/{NAME}.json").exists(), bool(code))
             shutil.rmtree(self.store)
 
-    def test_prune_keeps_the_last_evidence_of_a_lost_violation(self):
+    def make_stale(self):
         self.campaign(1, "bad")
-        shutil.rmtree(self.store / "falls")
-        (path,) = self.store.glob("runs/*.json")
-        records.write(path, dict(records.read(path), ended=1))
-        self.assertIn("deleted 0 campaign records", self.call(0, "prune", "--store=store"))
-        self.campaign(0, "rare", "--acknowledged=list")
-        self.assertIn("deleted 1 campaign record", self.call(0, "prune", "--store=store"))
+        stored.replace(Store(self.store), NAME, b"seed: 1\nstale\n")
 
-    def test_violations_without_their_campaign_fail_the_report(self):
+    def test_one_campaign_retires_a_stale_trace_with_its_engine_and_settings(self):
+        self.campaign(1, "bad", "--engines=calm", "--set", "nodes=2")
+        stored.replace(Store(self.store), NAME, b"seed: 1\nstale\n")
+        (self.work / "logs").write_text('#!/bin/sh\necho "$*" >>"$0.log"\nexec "${0%/*}/good" "$@"\n')
+        (self.work / "logs").chmod(0o755)
+        self.assertIn("retired, because the search did not find it", self.campaign(0, "logs"))
+        self.assertRegex((self.work / "logs.log").read_text(), "--actions 10000 .*--strategy calm --set=nodes=2")
+        self.assertEqual(self.report()["night"][0]["runs"], 8)
+        self.assertNotIn("searching for", self.campaign(0, "good"))
+
+    def test_the_search_for_a_stale_trace_can_find_its_violation(self):
+        self.make_stale()
+        self.write("seldom", bug="log_matching", every=20)
+        self.assertIn("Failed: 1 known violation", self.campaign(1, "seldom", "--runs=1", "--seed=1"))
+
+    def test_short_searches_are_not_summed_and_the_named_command_retires_a_trace(self):
+        self.make_stale()
+        (path,) = self.store.glob("falls/*.json")
+        record = records.read(path)
+        records.write(path, record | {"traces": {file: one | {"took": 10**9} for file, one in record["traces"].items()}})
+        for _ in range(2):
+            output = self.campaign(3, "good", "--for=3s")
+        self.assertIn("is stale", self.report()["sentence"])
+        self.follow(output)
+        self.campaign(0, "good")
+
+    def test_a_retired_trace_that_fails_still_fails_a_campaign(self):
+        self.campaign(1, "bad")
+        self.call(0, "trace", NAME, "--retire", "--store=store")
+        self.assertIn("1 regression", self.campaign(1, "rare"))
+
+    def test_stored_settings_run_no_command(self):
+        self.assertEqual(settings.settings_in(["--set=--subject", "evil", "--subject=evil", "--out", "x", "--isolate"]),
+                         ["--set=--subject", "--set=evil", "--isolate"])
+
+    def test_an_acknowledgement_excuses_only_while_its_trace_fails(self):
+        self.write("some", bug="log_matching", every=10**9)
+        (self.work / "known").write_text("\ufeff# Why.\r\n\r\n")
+        postpone = re.search("To postpone its fix: raftproof campaign (.*)", self.campaign(1, "bad", "--acknowledged=known"))
+        self.call(0, *shlex.split(postpone[1]))
+        self.assertIn("# Why.", (self.work / "known/README").read_text())
+        self.assertIn("1 known violation not fixed", self.campaign(0, "some", "--acknowledged=known"))
+        (self.work / f"known/{NAME}.textproto").write_text("seed: 1\n")
+        self.assertIn(f"{NAME}.textproto excuses nothing", self.campaign(1, "some", "--acknowledged=known"))
+        self.call(0, *shlex.split(postpone[1]))
+        self.campaign(0, "some", "--acknowledged=known")
+        self.campaign(0, "some", "--acknowledged=known", store="empty")
+        self.assertIn("omit --until", self.call(2, *shlex.split(postpone[1]), "--until=2999-01-01"))
+
+    def test_a_leftover_acknowledgement_must_go_before_it_can_excuse_a_regression(self):
+        self.campaign(1, "bad")
+        self.call(0, "trace", NAME, "--acknowledge=known", "--store=store", "--program=bad")
+        last_line = self.campaign(3, "good", "--acknowledged=known").splitlines()[-1]
+        subprocess.run(re.search("`(rm .*?)`", last_line)[1], shell=True, cwd=self.work, check=True)
+        (self.work / "known/notes").touch()
+        self.assertIn("unusable acknowledgement: notes", self.campaign(0, "good", "--acknowledged=known"))
+        self.campaign(1, "bad", "--acknowledged=known")
+
+    def test_a_file_of_names_is_refused_with_the_upgrade_step(self):
+        (self.work / "list").write_text(f"# Why.\n{NAME}\n")
+        self.assertIn("trace NAME --acknowledge list", self.campaign(2, "bad", "--acknowledged=list"))
+
+    def test_a_flaky_violation_is_excused_until_its_date(self):
+        self.campaign(1, "bad")
+        today = datetime.datetime.now(datetime.UTC).date()
+        for days, code in (1, 0), (-1, 1):
+            self.call(0, "trace", NAME, "--acknowledge=known", "--store=store", "--program=good",
+                      f"--until={today + datetime.timedelta(days)}")
+            self.campaign(code, "rare", "--acknowledged=known")
+        self.assertEqual(len(os.listdir(self.work / "known")), 1)
+
+    def test_a_trace_outside_the_fault_model_excuses_nothing_inside_it(self):
+        self.campaign(1, "bad", "--set", "reuse_ids=on")
+        self.call(0, "trace", NAME, "--acknowledge=known", "--store=store", "--program=bad")
+        self.campaign(0, "rare", "--set", "reuse_ids=on", "--acknowledged=known")
+        self.campaign(1, "bad", "--acknowledged=known")
+
+    def test_a_report_needs_a_campaign_that_has_replayed_each_trace(self):
         self.campaign(1, "bad", store="copied")
-        shutil.rmtree(self.work / "copied/runs")
         self.campaign(0, "good")
         self.call(0, "merge", "copied", "--store=store")
-        self.assertEqual(self.report()["verdict"], "red")
+        view = self.report("--program=good")
+        self.assertEqual(view["verdict"], "unfit")
+        self.assertIn("does not reproduce", self.follow(view["sentence"]))
+        self.assertEqual(self.report()["verdict"], "green")
 
     def test_a_violation_outside_the_fault_model_fails_only_campaigns_that_go_there(self):
         self.campaign(1, "bad", "--set", "reuse_ids=on")
-        self.campaign(0, "rare")
-        self.assertEqual(self.report()["verdict"], "green")
+        left_out = f"1 stored violation left out: {NAME} (outside the fault model)"
+        self.assertIn(left_out, self.campaign(0, "rare"))
+        self.assertEqual(self.report()["sentence"], f"no new violations; {left_out}")
         self.campaign(1, "rare", "--set", "reuse_ids=on")
+
+    def test_the_pass_of_another_build_clears_no_failure_of_its_ci_run(self):
+        os.environ["GITHUB_RUN_ID"] = "7"
+        for path in "debug", "release":
+            self.campaign(1, "bad", "--seed=1", store=path)
+            shutil.copy(self.work / "good", self.work / "bad" if path == "release" else self.work / "other")
+            self.campaign(0, "bad" if path == "release" else "other", "--seed=1", store=path)
+            self.assertEqual(self.report(store=path)["verdict"], "red")
+
+    def test_shards_may_each_have_built_the_program(self):
+        for run, verdict in ("", "unfit"), ("7", "green"):
+            os.environ["GITHUB_RUN_ID"] = run
+            for shard in 1, 2:
+                self.write("job", workload="bank", every=shard)
+                self.campaign(0, "job", "--seed=1", f"--shard={shard}/2")
+            view = self.report()
+            self.assertEqual(view["verdict"], verdict)
+            self.assertEqual("1 had another program" in view["sentence"], not run)
+
+    def test_a_campaign_reads_no_record_of_an_earlier_one(self):
+        self.campaign(0, "good", "--seed=1")
+        (path,) = self.store.glob("runs/*.json")
+        path.write_text("{")
+        self.campaign(0, "good", "--seed=1")
+        sentence = self.report()["sentence"]
+        self.call(0, *shlex.split(sentence.split("`")[1])[2:])
+        self.campaign(0, "good")
+        self.assertEqual(self.report()["verdict"], "green")
 
     def interrupt(self, *words):
         self.write("job", stays=True)
         process = subprocess.Popen((ROOT / "ci/campaign", *self.search("job", *words)), cwd=self.work,
                                    stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        while not list(self.store.glob("work/*/slot-*/said")):
+        while not list(self.store.glob("work/*/slot-*")):
             time.sleep(0.02)
         process.send_signal(signal.SIGTERM)
         self.assertEqual(process.wait(), 3)
@@ -150,10 +246,8 @@ class LastingViolationsTest(unittest.TestCase):
         for program in programs:
             own = self.work / f"own-{program}"
             self.campaign(1, program, store=own)
-            for file in "state_machine", "library":
-                (own / file).unlink(missing_ok=True)
+            old_stores.downgrade(own)
             shutil.copytree(own, self.work / path, dirs_exist_ok=True)
-        (self.work / path / "format").write_text("raftproof-campaigns 2\n")
 
     def test_the_first_campaign_adopts_its_violations_from_a_shared_store(self):
         self.write("a", bug="a_bug", every=1, workload="bank")
@@ -164,6 +258,7 @@ class LastingViolationsTest(unittest.TestCase):
         self.assertIn("Failed: 1 known violation\n", self.campaign(1, "a", store=None))
         self.assertIn("Failed: 1 known violation\n", self.campaign(1, "orders", store=None))
         self.assertIn("No new violations\n", self.campaign(0, "good", store=None))
+        self.assertEqual(self.report(store=None)["verdict"], "green")
 
     def test_a_named_store_of_release_080_keeps_its_state_machine(self):
         self.write("a", bug="a_bug", every=1, workload="bank")
@@ -177,8 +272,9 @@ class LastingViolationsTest(unittest.TestCase):
 
     def test_report_and_trace_read_a_read_only_store(self):
         self.campaign(1, "bad")
-        for version in 3, 2:
-            (self.store / "format").write_text(f"raftproof-campaigns {version}\n")
+        for version in 4, 2:
+            if version == 2:
+                old_stores.downgrade(self.store)
             self.assertEqual(self.report("--program=bad", before=READ_ONLY)["verdict"], "red")
             words = "trace", NAME, "--store=store", "--program=bad"
             self.assertIn("--out", self.call(0, *words, before=READ_ONLY))
@@ -186,7 +282,7 @@ class LastingViolationsTest(unittest.TestCase):
             self.assertTrue((self.work / f"page{version}/{NAME}.html").exists())
             self.assertIn("--out", self.call(2, "report", "--store=store", before=READ_ONLY))
         (self.store / f"falls/{NAME}.json").write_text("{")
-        self.assertEqual(self.report(before=READ_ONLY)["verdict"], "unfit")
+        self.assertIn("damaged files", self.report(before=READ_ONLY)["sentence"])
 
 
 if __name__ == "__main__":

@@ -1,169 +1,84 @@
-"""Violations that release 0.3.0 stored stay known under their stable keys."""
+"""The stores of earlier releases are converted whole, and once."""
 
 import contextlib
 import itertools
-import json
 import os
 import pathlib
-import re
 import shutil
+import subprocess
 import tempfile
 import unittest
 from unittest import mock
 
-from harness.campaign import falls, migration, records, runs
-from harness.campaign.commands import trace_command
-from harness.campaign.engines import fuzzers
-from harness.campaign.keys import forms_030, messages, messages_030
-from harness.campaign.keys.signatures_030 import upgraded
+from harness.campaign import falls, migration, records, runs, seeds
+from harness.campaign.engines import fuzzers, message_keys
 from harness.campaign.merge import merge
 from harness.campaign.report import overview, sarif
 from harness.campaign.store import Store
+from harness.campaign.tests import fake_raftproof, old_stores, stored
 from harness.support.paths import ROOT
 
-FIXTURE = ROOT / "corpus/compat/0.3.0/campaign/store.tar.gz"
-EXAMPLES = pathlib.Path(__file__).with_name("signatures_030.txt")
-MEMBERS = "membership_agrees: node # has at index # voters {} outgoing [] " + (
-    "learners []: it goes by another membership"
-)
+FIXTURES = sorted(ROOT.glob("corpus/compat/*/*/store.tar.gz"))
+TODAY = "log_matching: of # and #"  # The signature that the fake program reports.
 
 
-def examples():
-    """Pairs of a signature of 0.3.0 and the signature that replaces it."""
-    lines = EXAMPLES.read_text().splitlines()
-    return [line.split("\t")[::-1] for line in lines if line[0] != "#"]
+def files_of(store, pattern="[fms]*/**/[!.]*"):
+    return {str(path.relative_to(store)): path.read_bytes() for path in store.glob(pattern) if path.is_file()}
 
 
-def files_of(store):
-    return {
-        str(path.relative_to(store)): path.read_bytes()
-        for path in store.glob("falls/**/[!.]*")
-        if path.is_file()
-    }
-
-
-class Signatures(unittest.TestCase):
-    def test_every_example_maps_to_its_key_and_stays_there(self):
-        for old, new in examples():
-            self.assertEqual(upgraded(old), new)
-            self.assertEqual(upgraded(new), new)
-
-    def test_every_form_has_an_example(self):
-        found = {re.sub(r"Msg\w+", "@", new) for _, new in examples()}
-        for invariant, forms in forms_030.FORMS.items():
-            for key in forms.values():
-                self.assertIn(f"{invariant}: {key}", found)
-
-    def test_every_message_of_the_library_maps_to_its_key(self):
-        for key, message in messages_030.MESSAGES.items():
-            if "_fuzz-" in key:
-                continue
-            text = re.sub(r"\{[^}]*\}|\d+", "#", message)
-            for old in (f"node #: {text}", f"{text}, thrown to the view"):
-                new = re.sub(r"Msg\w*\+", "", upgraded(f"no_panic: {old}"))
-                self.assertEqual(new, f"no_panic: {key.partition('/')[0]}")
-
-    def test_a_fuzzer_crash_without_a_stack_keeps_its_identity(self):
-        reworded = {"log_fuzz-6": "entry {} has the wrong term"}
-        with mock.patch.object(messages, "current_table", lambda: reworded):
-            now = fuzzers.signature_of(
-                "log_fuzz", "log_fuzz: entry 7 has the wrong term\n"
-            )
-        self.assertEqual(now, "log_fuzz: deadly < log_fuzz-6")
-        self.assertEqual(
-            upgraded("log_fuzz: deadly < an entry has another term"), now
-        )
-
-    def test_signatures_without_a_message_stay(self):
-        for signature in (
-            "wire_fuzz: heap-use-after-free < raft::wire::Decode < raft::Read",
-            "wire_fuzz: timeout",
-            "died: SIGABRT: ",
-        ):
-            self.assertEqual(upgraded(signature), signature)
-
-
-class Stores(unittest.TestCase):
+class MigrationTest(unittest.TestCase):
     def setUp(self):
-        self.folder = pathlib.Path(
-            self.enterContext(tempfile.TemporaryDirectory())
-        )
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.store = self.folder / "store"
         self.enterContext(mock.patch.object(os, "fsync"))
 
-    def unpacked(self, name):
-        shutil.unpack_archive(FIXTURE, self.folder / name)
+    def unpacked(self, name, fixture=FIXTURES[0]):
+        shutil.rmtree(self.folder / name, ignore_errors=True)
+        shutil.unpack_archive(fixture, self.folder / name)
         return self.folder / name
 
-    def add_old(self, store, voters, time, times, passed_at=None):
-        """Writes a reported violation as 0.3.0 did."""
-        record = falls.fall(
-            MEMBERS.format(voters), kind="schedule", inside_atlas=True
-        )
-        name = falls.name_of(record["signature"])
-        build = {"sum": f"build{time}", "commit": "c"}
-        record["sightings"]["night"] = falls.sighting(
-            time, "swarm", 1, build, f"replay falls/{name}/x", voters, times
-        )
-        record["told"]["night"] = time
-        if passed_at:
-            fixed = {"sum": "fixed", "commit": "c2"}
-            record = falls.replayed(record, fixed, passed_at, False)
-        records.write(store / f"falls/{name}.json", record)
-        data = voters.encode()
-        path = store / f"falls/{name}/00000001-{records.digest(data)}"
-        records.write_whole(path, data)
+    def call(self, code, *words, **options):
+        program = fake_raftproof.write(self.folder / "program", every=10**9, **options)
+        done = subprocess.run((ROOT / "ci/campaign", *words, "--store", self.store, "--program", program),
+                              text=True, capture_output=True, check=False)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout
 
-    def test_the_store_of_030_stays_known_and_loses_nothing(self):
-        path = self.unpacked("store")
-        old = {p.stem: records.read(p) for p in path.glob("falls/*.json")}
-        kept = {
-            n: data for n, data in files_of(path).items() if ".json" not in n
-        }
-        store = Store(path)
-        self.assertEqual(
-            [record["signature"] for record in store.falls().values()],
-            [
-                "acknowledged_writes_survive: missing_on_leader",
-                "match_is_durable: not_durable",
-                "no_impossible: MsgHeartbeat+possibility-12+possibility-19",
-            ],
-        )
-        for old_name, before in old.items():
-            name, record = trace_command.find(store, old_name)
-            self.assertEqual(falls.state(record), falls.KNOWN)
-            for fact in (falls.times, falls.first, falls.last, falls.sample):
-                self.assertEqual(fact(record), fact(before))
-            kept = {n.replace(old_name, name): data for n, data in kept.items()}
-            row = overview.row_of_fall(store, name, record, [])
-            prints = sarif.result_of(row)["partialFingerprints"]
-            self.assertEqual(prints["signature/v1"], old_name)
-        now = {
-            n: data for n, data in files_of(path).items() if ".json" not in n
-        }
-        self.assertEqual(now, kept)
-        self.assertEqual(len(list(path.glob("falls/*"))), 6)
+    def test_every_trace_and_count_of_each_release_stays(self):
+        self.assertGreaterEqual(len(FIXTURES), 8)
+        for fixture in FIXTURES:
+            path = self.unpacked("store", fixture)
+            old = {one.stem: records.read(one) for one in path.glob("falls/*.json")}
+            traces = files_of(path, "falls/*/*")
+            view = overview.overview(Store(path))
+            self.assertEqual(files_of(path, "falls/*/*"), traces)
+            self.assertEqual({row["name"]: row["times"] for row in view["falls"]}, {
+                name: sum(row["times"] for row in one["sightings"].values()) for name, one in old.items()})
 
-    def test_merging_a_store_of_030_gives_the_same_and_leaves_it_alone(self):
-        other, ours = self.unpacked("other"), Store(self.unpacked("ours"))
-        before, migrated = files_of(other), files_of(ours.path)
-        for store in (ours, Store(self.folder / "empty")):
-            for _ in range(2):
+    def test_a_merge_gives_the_same_and_leaves_the_old_store_alone(self):
+        for fixture in FIXTURES:
+            other, ours = self.unpacked("other", fixture), Store(self.unpacked("ours", fixture))
+            before, migrated = files_of(other, "**/*"), files_of(ours.path)
+            shutil.rmtree(self.store, ignore_errors=True)
+            for store in ours, Store(self.store), ours:
                 merge(store, other)
                 self.assertEqual(files_of(store.path), migrated)
-        self.assertEqual(files_of(other), before)
-        self.assertEqual((other / "format").read_text().split()[1], "1")
+            self.assertEqual(files_of(other, "**/*"), before)
 
-    def test_campaigns_get_every_key_of_today(self):
-        begin = {"is": "begin", "began": 0, "offered": [], "ci_run": ""}
-        today = runs.fold([begin | {"until_violation": False}])
-        merged = Store(self.folder / "merged")
-        merge(merged, self.unpacked("other"))
-        for store in Store(self.unpacked("store")), merged:
-            (run,) = store.runs().values()
-            self.assertLessEqual(today.keys(), run.keys())
-            self.assertLessEqual({*runs.COUNTS}, run["engines"]["swarm"].keys())
-            self.assertTrue(run["searched"])
-            self.assertEqual(run["backends"]["simulator"]["could"], run["could"])
+    def test_report_and_trace_write_nothing(self):
+        before = files_of(self.unpacked("store"), "**/*")
+        self.call(1, "report", "--out", self.folder / "report")
+        with mock.patch.object(fake_raftproof, "PROGRAM", fake_raftproof.PROGRAM.replace('"seed: "', '"format: "')):
+            self.call(0, "trace", "match_is", "--out", self.folder / "report")
+        self.assertEqual(files_of(self.store, "**/*"), before)
+
+    def test_campaigns_get_every_key_of_today_and_their_seeds_stay_taken(self):
+        today = runs.fold([{"is": "begin", "began": 0, "offered": [], "ci_run": "", "states": {}, "failing": []}])
+        for fixture in FIXTURES:
+            for run in (store := Store(self.unpacked("store", fixture))).runs().values():
+                self.assertLessEqual(today.keys(), run.keys())
+                first = seeds.take_block(store, run["start"], run["shard"][0])
+                self.assertTrue(all(end <= first for _, end in run["seeds"]), fixture)
 
     def test_a_store_is_migrated_once(self):
         path = self.unpacked("store")
@@ -172,45 +87,60 @@ class Stores(unittest.TestCase):
             Store(path)
         migrate.assert_called_once()
 
-    def test_signatures_that_share_a_key_keep_their_counts_and_traces(self):
-        for name in ("store", "other"):
-            path = self.unpacked(name)
-            for count in range(1, 7):
-                self.add_old(path, str(["#"] * count), time=count, times=10)
-        store = Store(self.folder / "store")
-        name, record = trace_command.find(store, "membership_agrees")
-        self.assertEqual(len(store.exhibits(name)), 6)
-        self.assertIn(f"falls/{name}/", falls.sample(record)["command"])
-        merge(store, self.folder / "other")
-        self.assertEqual(store.falls()[name], record)
-        self.assertEqual(falls.times_in(record, "night"), 60)
+    def test_old_traces_get_their_signature_from_a_replay_and_stay_known(self):
+        for number, signature in enumerate(("log_matching: node # differs", "log_matching: node # has another term")):
+            old_stores.add(self.store, old_stores.record(signature, times=10), b"seed: %d\nbug: log_matching\n" % number)
+        self.assertIn("Failed: 1 known violation", self.call(1, "--runs=1", bug="log_matching"))
+        (row,) = overview.overview(Store(self.store))["falls"]
+        self.assertEqual((row["signature"], row["times"]), (TODAY, 20))
+        old_name = falls.name_of("log_matching: node # differs")
+        self.assertEqual(sarif.result_of(row)["partialFingerprints"]["signature/v1"], old_name)
+        self.assertIn(row["name"], self.call(0, "trace", old_name, bug="log_matching"))
 
-    def test_a_violation_is_fixed_only_if_all_its_signatures_were(self):
-        for passed_at, state in ((None, falls.KNOWN), (6, falls.FIXED)):
-            path = self.unpacked(state)
-            self.add_old(path, "[#]", time=1, times=1, passed_at=5)
-            self.add_old(path, "[#, #]", 2 if passed_at else 9, 1, passed_at)
-            _, record = trace_command.find(Store(path), "membership_agrees")
-            self.assertEqual(falls.state(record), state)
+    def test_the_traces_of_a_fixed_violation_are_marked(self):
+        old_stores.add(self.store, old_stores.record("fixed: a", passed_at=2), b"1")
+        old_stores.add(self.store, old_stores.record("returned: a", time=3, passed_at=2), b"1")
+        old_stores.add(self.store, old_stores.record("returned: a", time=3, passed_at=2), b"2", ending="-era1.textproto")
+        old_stores.add(self.store, old_stores.record("fixed: a (2)", time=5), b"2")
+        store = Store(self.store)
+        self.assertEqual({one["signature"]: {trace.path.read_bytes(): trace.is_marked for trace in stored.traces(store, name)}
+                          for name, one in stored.violations(store).items()},
+                         dict.fromkeys(("fixed: a", "returned: a"), {b"1": True, b"2": False}))
 
-    def test_a_damaged_record_of_the_new_name_is_set_aside(self):
-        path = self.unpacked("store")
-        name = falls.name_of("match_is_durable: not_durable")
-        (path / f"falls/{name}.json").write_text(json.dumps({"cut": 1}))
-        store = Store(path, say=lambda _: None)
-        self.assertEqual(falls.times(store.falls()[name]), 3)
-        self.assertEqual(len(list(path.glob("damaged/*"))), 1)
+    def test_a_propertys_command_and_unsorted_files_become_traces(self):
+        old_stores.add(self.store, old_stores.record("A.B: //a:b", kind="property", command="bazel test //a:b"))
+        records.write_whole(self.store / "unsorted/wire_fuzz" / records.digest("input"), "input")
+        records.write_whole(self.store / "unsorted/schedules" / records.digest("trace"), "trace")
+        store = Store(self.store)
+        self.assertEqual({(one["kind"], path.suffix, path.read_text()) for name, one in stored.violations(store).items()
+                          for path in stored.files(store, name)},
+                         {("property", ".seed", "bazel test //a:b\n"), ("input", "", "input"),
+                          ("schedule", ".textproto", "trace")})
+
+    def test_a_record_does_not_grow_with_the_campaigns_that_saw_it(self):
+        old = old_stores.record("x: a")
+        for night in range(1000):
+            old["sightings"] |= old_stores.record("x: a", f"night {night}", night)["sightings"]
+        old_stores.add(self.store, old, b"1")
+        (path,) = Store(self.store).path.glob("falls/*.json")
+        self.assertLess(path.stat().st_size, 1000)
+
+    def test_a_fuzzer_crash_without_a_stack_keeps_its_key_when_its_message_is_reworded(self):
+        with mock.patch.object(message_keys, "current_table", lambda: {"log_fuzz-6": "entry {} has the wrong term"}):
+            self.assertEqual(fuzzers.signature_of("log_fuzz", "log_fuzz: entry 7 has the wrong term\n"),
+                             "log_fuzz: deadly < log_fuzz-6")
 
     def test_the_next_start_finishes_a_migration_that_was_killed(self):
         def prepared(name):
             path = self.unpacked(name)
-            self.add_old(path, "[#]", time=1, times=1, passed_at=5)
-            self.add_old(path, "[#, #]", time=2, times=2)
+            old_stores.add(path, old_stores.record("x: a", passed_at=5), b"1")
+            old_stores.add(path, old_stores.record("x: a (2)", time=6, times=2), b"2")
+            records.write_whole(path / "unsorted/wire_fuzz" / records.digest("input"), "input")
             return path
 
         expected = files_of(Store(prepared("whole")).path)
         for steps in itertools.count():
-            path = prepared(f"killed{steps}")
+            path = prepared("killed")
             killed = killed_after(steps, lambda path=path: Store(path))
             self.assertEqual(files_of(Store(path).path), expected, steps)
             if not killed:

@@ -15,12 +15,11 @@ import tempfile
 import unittest
 from unittest import mock
 
-from harness.campaign import failure, summary, work
+from harness.campaign import failure, summary, verdict, work
 from harness.campaign.program import Program
 from harness.campaign.report import markdown, page
 from harness.campaign.store import Store
 from harness.campaign.tests.campaign_report_test import any_run, view_of
-from harness.campaign.verdict import judge
 from harness.support.paths import ROOT
 
 RAFTPROOF, COUNTER = (pathlib.Path(sys.argv.pop(1)).resolve() for _ in range(2))
@@ -47,8 +46,8 @@ class OutputTest(unittest.TestCase):
     def search(self, code, *words, **options):
         return self.call(code, "--seed=1", "--jobs=1", "--for=9m", *words, **options)
 
-    def report(self, *words):
-        self.call(0, "report", *words)
+    def report(self, *words, code=0):
+        self.call(code, "report", *words)
         return {name: html.unescape((self.work / "store/report" / name).read_text())
                 for name in (*FORMATS, "report.json")}
 
@@ -69,7 +68,7 @@ class OutputTest(unittest.TestCase):
         self.assertRegex(printed, r"[1-9][\d,]* histories checked for linearizability, [1-9][\d,]* states")
         self.assertNotRegex(printed, "features|Still searching")
         self.assertIn("Engines not run: ", printed)
-        self.assertIn("Passed", self.shell(printed.partition("HTML report: ")[2], self.work))
+        self.assertIn("Passed", self.shell(printed.partition("HTML report: ")[2].splitlines()[0], self.work))
 
     def test_a_pass_of_all_engines_with_every_omission_fits_too(self):
         names = [f"{name}_fuzz" for name in range(300)]
@@ -80,8 +79,8 @@ class OutputTest(unittest.TestCase):
                       engines=dict.fromkeys(("pct", *work.SINGLE[2:], *work.PROPERTIES, *names), row))
         campaign = mock.Mock(failed={}, plan=mock.Mock(has_more_engines=True))
         store = Store(self.work)
-        lines = list(summary.words(store, campaign, run, judge(store, [run], ()), False, ""))
-        self.assertEqual((len(lines), lines[-2]), (15, "No new violations"))
+        lines = list(summary.words(store, campaign, run, verdict.of_campaign(store, run), False, None))
+        self.assertEqual((len(lines), lines[-1]), (15, "No new violations"))
         self.assertIn("Incomplete models: 300", lines[-4])
 
     def test_json_has_the_keys_that_the_manual_names_for_omissions(self):
@@ -106,7 +105,7 @@ class OutputTest(unittest.TestCase):
         self.assertTrue(done.stdout.startswith("New violation"), done.stdout)
         self.assertNotIn("Inconclusive", done.stdout)
         for words in (program,), ():
-            texts = self.report(*words)
+            texts = self.report(*words, code=1)
             view = json.loads(texts.pop("report.json"))
             self.assertEqual(view["doubts"], [])
             (row,), texts["terminal"] = view["falls"], done.stdout + done.stderr
@@ -117,7 +116,7 @@ class OutputTest(unittest.TestCase):
                     self.assertLessEqual(text.count(row["evidence"]), 1)
                     self.assertLess(text.index(steps[-1]), text.index(cause))
                     self.assertNotIn("<details>", text[:text.index(cause)])
-                    command, = re.findall(r"(?:/\S*ci/campaign trace|'[./][^'\n]*my counter' replay) [^<\n]*", text)
+                    command, = re.findall(r"(?:(?<=it: )/\S*ci/campaign trace|'[./][^'\n]*my counter' replay) [^<\n]*", text)
                     is_of_report = "run this in the folder of this report:" in text
                     self.assertIn(row["signature"], self.shell(command, self.copy() if is_of_report else self.work))
 
@@ -132,7 +131,7 @@ class OutputTest(unittest.TestCase):
     def test_the_command_of_a_report_works_outside_the_checkout(self):
         self.search(1, f"--program={RAFTPROOF}", "--engines=swarm", "--set=reuse_ids=1",
                     "--until-violation", "--no-minimize")
-        row, = json.loads(self.report(f"--program={RAFTPROOF}")["report.json"])["falls"]
+        row, = json.loads(self.report(f"--program={RAFTPROOF}", code=1)["report.json"])["falls"]
         for key, folder in ("replay", self.copy()), ("see", self.work), ("command", self.work):
             self.assertIn(row["signature"].partition(":")[0], self.shell(row[key], folder), key)
 
@@ -156,7 +155,7 @@ class OutputTest(unittest.TestCase):
         os.close(reader)
         self.addCleanup(os.close, writer)
         for code, words in ((1, (program, "--until-violation", "--engines=node")),
-                            (0, ("report", program)), (0, ("trace", "", program)),
+                            (1, ("report", program)), (0, ("trace", "", program)),
                             (0, ("prune", "--help"))):
             for unbuffered in "", "1":
                 done = self.call(code, *words, stdout=writer, stderr=subprocess.PIPE,

@@ -16,9 +16,9 @@ import unittest
 from unittest import mock
 
 from harness.campaign import __main__ as command
-from harness.campaign import falls
 from harness.campaign.program import Program
 from harness.campaign.store import Store
+from harness.campaign.tests import stored
 from harness.support.stored_traces import facts, is_of_the_node
 
 SOUND, CORE_MUTANT, NODE_MUTANT = (pathlib.Path(path).absolute() for path in sys.argv[1:4])
@@ -45,15 +45,15 @@ class RapidCheckTest(unittest.TestCase):
         for program in (CORE_MUTANT, NODE_MUTANT):
             code, _, store = self.campaign(program, "--until-violation")
             self.assertEqual(code, 1)
-            (name, record), = store.falls().items()
-            trace, = store.exhibits(name)
+            (name, record), = stored.violations(store).items()
+            trace, = stored.files(store, name)
             recorded = facts(program, trace)
             self.assertEqual(is_of_the_node(recorded), program is NODE_MUTANT)
             self.assertEqual(Program(program).replay(trace)["violation"]["signature"],
                              record["signature"])
             self.assertIsNone(Program(SOUND).replay(trace)["violation"])
 
-            arguments = falls.sample(record)["command"].split()[1:]
+            arguments = record["first"]["command"].split()[1:]
             said = subprocess.run((program, *arguments), cwd=store.path, text=True,
                                   capture_output=True, check=False).stderr
             steps = sum(map(int, re.findall(r"^\w+:\d+:\d+:(\d+)$", said, re.MULTILINE)))

@@ -22,14 +22,12 @@ from ci.checks import subject_traces
 from ci.refreshing import seeds
 from harness.campaign import (
     falls,
-    fix_search,
-    owner,
     records,
     subject_name,
 )
 from harness.campaign.commands import opening
 from harness.campaign.store import Store
-from harness.campaign.tests import forked
+from harness.campaign.tests import forked, old_stores, stored, travel
 from harness.support.paths import ROOT
 
 COMMAND = "echo >>started; exec python3 -B -S kit/tinyraft_adapter.py"
@@ -83,7 +81,7 @@ class CampaignCase(unittest.TestCase):
         return output
 
     def report(self, *words):
-        self.campaign(0, "report", *words)
+        self.start("report", *words).communicate()
         return json.loads((self.work / "store/report/report.json").read_text())
 
 
@@ -92,19 +90,16 @@ class SubjectTest(CampaignCase):
         self.assertIn("1 new violation", self.campaign(
             1, *SUBJECT, *SEARCH, "--until-violation"))
         store = Store(self.work / "store")
-        name, = store.falls()
-        self.check_traces(store.exhibits(name), name.partition("-")[0])
+        name, = stored.violations(store)
+        self.check_traces(stored.files(store, name), name.partition("-")[0])
         self.assertIn("still reproduces",
                       self.campaign(1, *SUBJECT, *FIRST, "--runs", "1",
                                     "--without", "crash"))
 
         self.edit(RAFT, *FIX)
         self.edit(ADAPTER, "tinyraft 1.0", "tinyraft 1.1")
-        self.assertIn("cannot confirm a fix", self.campaign(1, *SUBJECT, *SEARCH, "--runs", "25"))
-        # After a quicker find, these two campaigns together are long enough.
-        with mock.patch.object(fix_search, "actions_to_find", return_value=3000):
-            output = self.campaign(0, *SUBJECT, *SEARCH, "--runs", "5")
-        self.assertIn("does not reproduce", output)
+        output = self.campaign(0, *SUBJECT, *SEARCH, "--runs", "5")
+        self.assertRegex(output, "(?s)is stale: some actions.*retired, because the search did not find it")
         self.assertNotIn("COVERAGE GOAL", output)
         self.assertEqual(self.report()["falls"][0]["state"], "fixed")
 
@@ -175,7 +170,7 @@ class SubjectTest(CampaignCase):
 
         process = self.start(*SUBJECT, *SEARCH)
         store = Store(self.work / "store")
-        while not any(row.get("black_box") for row in store.falls().values()):
+        while not any(row.get("black_box") for row in stored.violations(store).values()):
             self.assertIsNone(process.poll(), "no black-box violation")
             time.sleep(0.1)
         process.send_signal(signal.SIGINT)
@@ -237,6 +232,13 @@ class SubjectTest(CampaignCase):
                       self.campaign(0, "trace", row["name"], *SUBJECT))
         self.assertIsNotNone(self.report(*SUBJECT)["falls"][0]["page"])
 
+    def test_the_commands_of_a_report_and_its_pages_work_in_a_copy(self):
+        self.campaign(1, *SUBJECT, *FIRST)
+        (row,) = self.report(*SUBJECT)["falls"]
+        copy = travel.moved(self.work / "store/report", self.work / "downloads/a report")
+        shutil.rmtree(self.work / "store")
+        travel.check(self, copy, row["signature"], commands=2)
+
     def test_the_text_of_a_subject_stays_text(self):
         self.edit(ADAPTER, APPLY, f"sys.exit({MARKUP!r})")
         self.edit(ADAPTER, "import json", "import json, sys")
@@ -280,8 +282,8 @@ class SubjectTest(CampaignCase):
             self.campaign(1, *SUBJECT, "--seed", seeds.recorded(f"tinyraft-{engine}"),
                           *SEARCH[2:-2], "--engines", engine, "--nodes", "3",
                           "--until-violation", "--no-minimize", store=engine)
-            record, = Store(self.work / engine).falls().values()
-            self.assertRegex(falls.sample(record)["command"],
+            record, = stored.violations(self.work / engine).values()
+            self.assertRegex(record["first"]["command"],
                              f" {engine} .*--subject COMMAND --set nodes=3")
 
     def test_a_wrong_state_hash_stops_only_the_model_checker(self):
@@ -314,8 +316,7 @@ class SignatureTest(CampaignCase):
                              store=store)
 
     def states(self):
-        return {record["signature"]: falls.state(record)
-                for record in Store(self.work / "store").falls().values()}
+        return {row["signature"]: row["state"] for row in self.report()["falls"]}
 
     def test_a_known_violation_hides_no_other_bug_of_its_invariant(self):
         self.edit(RAFT, *IDLE_ALONE)
@@ -329,18 +330,16 @@ class SignatureTest(CampaignCase):
                     if row["signature"] == GRANTED)
         self.assertIn(f"--known '{IDLE}'", command)
 
-    def test_only_a_stored_trace_shows_a_regression(self):
+    def test_an_acknowledged_bug_excuses_no_other_with_its_signature_once_it_is_fixed(self):
         self.edit(RAFT, *IDLE_ALONE)
         self.search(1, nodes="1")
+        self.campaign(0, "trace", "progress", *SUBJECT, "--acknowledge=known")
+        words = *SUBJECT, *SHORT, "--runs=4", "--nodes=2", "--seed=1", "--acknowledged=known"
+        self.campaign(0, *words, store="empty")
         self.edit(RAFT, *reversed(IDLE_ALONE))
         self.edit(RAFT, *IDLE_IN_PAIRS)
-        output = self.search(1, nodes="2")
-        self.assertIn("1 new violation", output)
-        self.assertNotIn("regression", output)
-        self.search(1, nodes="2")
-        self.assertEqual(self.states(), {IDLE: "fixed", f"{IDLE} (2)": "known"})
-        self.edit(RAFT, *IDLE_ALONE)
-        self.assertIn("1 regression", self.search(1, nodes="3"))
+        self.assertIn("excuses nothing: its trace passes", self.campaign(1, *words))
+        self.assertEqual(self.states(), {IDLE: "known"})
 
     def test_a_bug_that_needs_another_seed_is_not_fixed(self):
         self.edit(RAFT, *IDLE_ALONE)
@@ -362,51 +361,24 @@ class SignatureTest(CampaignCase):
         self.edit(RAFT, *UNCOUNTED)
         for nodes in "12":
             self.search(1, nodes=nodes, store="new")
-        new, old = Store(self.work / "new"), Store(self.work / "store")
-        owner.claim(old, "tinyraft")
-        name = falls.name_of("progress: no_leader")
-        for new_name, record in new.falls().items():
-            old.add_fall(dict(record, signature="progress: no_leader"))
-            for path in new.exhibits(new_name):
-                old.copy_exhibit(name, path, path.read_bytes())
-        return name
+        old_stores.add(self.work / "store", old_stores.record("progress: no_leader", engine="random"),
+                       *map(pathlib.Path.read_bytes, self.work.glob("new/falls/*/*.textproto")))
+        (self.work / "store/subject").write_text("tinyraft\n")
+        return falls.name_of("progress: no_leader")
 
     def test_liveness_violations_of_040_stay_known(self):
         name = self.store_of_040()
         shutil.copytree(self.work / "store", self.work / "copy")
         for _ in range(2):
-            self.assertIn(f"{name} is now", self.search(1, nodes="3"))
+            self.assertIn(f"{name} has a trace of", self.search(1, nodes="3"))
             self.assertEqual(self.states(), {IDLE: "known", GRANTED: "known"})
-            self.assertEqual(sum(row["times"] for row in self.report()["falls"]),
-                             3)
-            self.assertIn("no_leader.",
-                          self.campaign(0, "trace", name, *SUBJECT))
             self.campaign(0, "merge", "copy")
-
-    def test_a_stall_of_070_without_a_log_stays_known(self):
-        now, before = (f"progress: write_unanswered.{key}" for key in ("never_applied", "not_appended"))
-        self.edit(ADAPTER, 'can=["log", "disk"]', 'can=["disk"]')
-        self.edit(ADAPTER, "if not self.raft.propose(", "if False and self.raft.propose(")
-        self.search(1, nodes="1", store="new")
-        new = Store(self.work / "new")
-        (name, record), = new.falls().items()
-        for traces in new.exhibits(name), ():
-            shutil.rmtree(self.work / "store", ignore_errors=True)
-            old = Store(self.work / "store")
-            owner.claim(old, "tinyraft")
-            old.add_fall(dict(record, signature=before))
-            for path in traces:
-                old.copy_exhibit(falls.name_of(before), path, path.read_bytes())
-            self.search(1, nodes="1")
-            self.assertEqual(self.states(), {now: "known"})
-        for line in before, falls.name_of(before):
-            (self.work / "list").write_text(line)
-            self.campaign(0, *SUBJECT, *SHORT, "--runs=1", "--nodes=1", "--seed=1", "--acknowledged=list")
 
     def test_a_fixed_violation_of_040_can_be_a_regression(self):
         self.store_of_040()
         for bug in IDLE_ALONE, UNCOUNTED:
             self.edit(RAFT, *reversed(bug))
+        self.campaign(0, "trace", "progress", "--retire")
         self.search(0, nodes="3")
         self.assertEqual(self.states(), {"progress: no_leader": "fixed"})
         self.edit(RAFT, *UNCOUNTED)
@@ -459,7 +431,7 @@ class VersionTest(CampaignCase):
             program=PROGRAM, reply_timeout=None)
         with mock.patch.object(opening, "USUAL", usual):
             for _ in range(2):
-                store, _ = opening.open_to_read(options, said.append)
+                store, _ = opening.open_for_campaign(options, said.append)
         self.assertEqual((store.path.name, len(store.runs()), len(said)),
                          ("campaign-toy", 2, 2))
 

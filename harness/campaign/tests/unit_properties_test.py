@@ -8,20 +8,22 @@ import io
 import json
 import pathlib
 import shlex
+import subprocess
 import sys
 import tempfile
 import unittest
 from unittest import mock
 
 from harness.campaign import __main__ as command
-from harness.campaign import build, falls
+from harness.campaign import build
 from harness.campaign.engines import declared_properties
 from harness.campaign.engines.declared_properties import (
     HARNESS,
     LIBRARY,
     Property,
 )
-from harness.campaign.store import Refused, Store
+from harness.campaign.store import Refused
+from harness.campaign.tests import stored
 
 RAFTPROOF, REAL = (pathlib.Path(path).absolute() for path in sys.argv[1:3])
 LABEL = "//harness/property:membership_test"
@@ -54,7 +56,7 @@ class UnitPropertiesTest(unittest.TestCase):
         return code, json.loads(output.getvalue())
 
     def violation(self):
-        record, = Store(self.folder / "store").falls().values()
+        record, = stored.violations(self.folder / "store").values()
         return record
 
     def test_real_properties_pass(self):
@@ -74,24 +76,32 @@ class UnitPropertiesTest(unittest.TestCase):
         self.properties = [Property(LABEL, "*A*.B*")]
         code, _ = self.campaign(self.script(RARE), "--for=9m", "--until-violation")
         self.assertEqual(code, 1)
-        sample = falls.sample(self.violation())
+        sample = self.violation()["first"]
         words = shlex.split(sample["command"])
         self.assertEqual(words[:4], ["bazel", "test", LABEL, "--test_filter=*A*.B*"])
         self.assertEqual(sample["evidence"], f"Falsifiable with {words[-1].partition('RC_PARAMS=')[2]}\n")
         self.assertEqual(self.campaign(self.script(PASSES), "--for=1s")[0], 0)
-        self.assertEqual(falls.state(self.violation()), falls.FIXED)
-        self.assertEqual(self.campaign(self.script(f"true; {RARE}"), "--for=9m", "--until-violation")[0], 1)
-        self.assertEqual(falls.state(self.violation()), falls.RETURNED)
+        code, run = self.campaign(self.script(RARE), "--for=9m", "--until-violation")
+        self.assertEqual((code, list(run["states"].values())), (1, ["returned"]))
+
+    def test_a_deleted_property_is_retired_only_by_hand(self):
+        self.properties = [Property(LABEL, "A.B")]
+        self.campaign(self.script(RARE), "--for=9m", "--until-violation")
+        self.properties = [Property(LABEL, "A.C")]
+        code, run = self.campaign(self.script(PASSES), "--for=1s")
+        self.assertEqual(code, 3)
+        subprocess.run(run["sentence"].split("`")[1], shell=True, check=True)
+        self.assertEqual(self.campaign(self.script(PASSES), "--for=1s")[0], 0)
 
     def test_a_property_that_does_not_run_is_a_failure(self):
         self.properties = [Property(LABEL, "Not.There")]
         self.assertEqual(self.campaign(REAL, "--for=9m", "--until-violation")[0], 1)
-        self.assertIn("no such test", falls.sample(self.violation())["evidence"])
+        self.assertIn("no such test", self.violation()["first"]["evidence"])
 
     def test_a_property_that_hangs_is_a_failure(self):
         code, _ = self.campaign(self.script("exec sleep 600"), "--for=9m", "--until-violation", "--", "-timeout=1")
         self.assertEqual(code, 1)
-        self.assertIn("has not ended", falls.sample(self.violation())["evidence"])
+        self.assertIn("has not ended", self.violation()["first"]["evidence"])
 
     def test_a_property_that_would_be_missed_or_cannot_fail_is_refused(self):
         for source, reason in (("TEST(A, B) {\n  rc::check(f);\n}\n", "is ignored"),

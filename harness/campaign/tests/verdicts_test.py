@@ -17,20 +17,20 @@ import time
 import unittest
 from unittest import mock
 
-from harness.campaign import falls, frequency, goals, slices
+from harness.campaign import frequency, goals, slices
 from harness.campaign.commands import pr_command
 from harness.campaign.engines.engine import Budget
 from harness.campaign.engines.strategies import NodeStrategy
 from harness.campaign.program import Program
 from harness.campaign.store import Store
-from harness.campaign.tests import forked
+from harness.campaign.tests import forked, stored, travel
 from harness.support.paths import ROOT
+from harness.support.ran_test import is_running
 
 COUNTER = pathlib.Path(sys.argv.pop(1)).resolve()
 SEARCH = "--engines=node", "--jobs=1", "--seed=1", "--runs=8", "--for=9m"
 LATE = "^(?!no_panic|no_machine_failure)"
 QUICK = *SEARCH, "--no-minimize"
-# The counter's bugs end most runs. Only this search can pass beside a known one.
 FIRST = *QUICK, "--until-violation"
 # The first calls of the slow counter sleep for longer than this campaign.
 CUT_SHORT = "--engines=node", "--jobs=1", "--seed=1", "--for=0.3s"
@@ -57,8 +57,11 @@ class VerdictsTest(unittest.TestCase):
         return done.stdout + done.stderr
 
     def report(self):
-        self.campaign([0], "report", "--out=report")
+        self.campaign([0, 1, 3], "report", "--out=report")
         return json.loads((self.work / "report/report.json").read_text())
+
+    def acknowledge(self):
+        self.campaign([0], "trace", self.report()["falls"][0]["name"], "--acknowledge=list")
 
     def state(self, pattern):
         (state,) = {row["state"] for row in self.report()["falls"]
@@ -108,10 +111,10 @@ class VerdictsTest(unittest.TestCase):
         piece = slices.Slice(engine, Budget(60, [1, 2]), folder)
         piece.wait()
         self.assertEqual(piece.outcome().doubt, "")
-        report = json.loads((folder / "said").read_text())
+        report = json.loads(piece.child.text("stdout"))
         for reason, doubt in ("the search was interrupted", ""), ("too many hangs", "too many hangs"):
             report["search"] |= {"verdict": "inconclusive", "reason": reason, "ended_by_itself": False}
-            (folder / "said").write_text(json.dumps(report))
+            piece.child.kept["stdout"][:] = json.dumps(report).encode()
             self.assertEqual(piece.outcome().doubt, doubt)
 
     def test_an_endless_loop_has_a_trace(self):
@@ -122,36 +125,13 @@ class VerdictsTest(unittest.TestCase):
     def test_an_acknowledged_exception_hides_no_other(self):
         self.build("early")
         self.campaign([1], *QUICK)
-        (self.work / "list").write_text(self.report()["falls"][0]["name"])
+        self.acknowledge()
         self.assertRegex(self.campaign([3], *QUICK, "--acknowledged=list"),
                          r"ended 8 of 8 runs.* fix no_machine_failure-\w+ first")
-        self.campaign([0], *FIRST, "--acknowledged=list")
+        self.assertIn("ended 8 of 8 runs", self.campaign([3], *FIRST, "--acknowledged=list"))
         self.build("rejects")
         self.campaign([1], *QUICK, "--acknowledged=list")
         self.assertEqual(self.state("exception in Restore: bad count #$"), "new")
-
-    def test_an_exception_of_release_060_stays_known_without_a_trace(self):
-        record = falls.fall("no_machine_failure: exception", kind="schedule", inside_atlas=True)
-        record["sightings"]["a"] = falls.sighting(
-            1, "node", 1, {"sum": "", "commit": ""}, "", "Apply throws on node 3")
-        Store(self.store).add_fall(dict(record, told={"a": 1}))
-        self.build("rejects")
-        self.assertIn("Failed: 1 new violation;", self.campaign([1], *QUICK))
-        self.build("early")
-        self.campaign([1], *QUICK)
-        self.assertEqual(self.state("exception in Apply"), "known")
-
-    def test_a_signature_whose_stored_traces_pass_is_new(self):
-        self.build("late")
-        self.campaign([1], *QUICK)
-        for path in self.store.glob("falls/*/*.textproto"):
-            name, text = path.parent.name, path.read_text()
-            path.unlink()
-        empty = re.sub(r"(?m)^(action|fingerprints|no_ops|milestones).*\n", "", text)
-        Store(self.store).add_exhibit(name, empty.encode(), ".textproto")
-        self.build("late,")
-        self.assertIn("1 new violation", self.campaign([1], *QUICK))
-        self.assertEqual(self.state(r" \(2\)$"), "new")
 
     def test_a_campaign_on_a_state_machine_is_guided(self):
         self.build("none")
@@ -206,23 +186,21 @@ class VerdictsTest(unittest.TestCase):
         self.assertIn("use --engines calls", self.campaign([2], "--only=calls"))
         self.assertIn("not running the engine calls", self.campaign([0], *limits, "--only=clusters"))
 
-    def test_a_trace_that_lacks_its_requests_confirms_no_fix(self):
+    def test_a_trace_that_lacks_its_requests_is_stale(self):
         self.build("late")
         self.campaign([1], *QUICK)
         store = Store(self.store)
-        (name,) = store.falls()
-        older = re.sub(r"(?m)^  inputs: .*\n", "", store.exhibits(name)[0].read_text())
-        shutil.rmtree(self.store / "falls" / name)
-        store.add_exhibit(name, older.encode(), ".textproto")
+        (name,) = stored.violations(store)
+        stored.replace(store, name, re.sub(rb"(?m)^  inputs: .*\n", b"", stored.files(store, name)[0].read_bytes()))
         self.build("none")
-        self.assertIn("lack their requests", self.campaign([1], *QUICK, "--runs=1"))
+        self.assertRegex(self.campaign([0], *QUICK, "--runs=1"), "(?s)is stale: the trace lacks the bytes.*retired")
 
     def test_a_known_violation_of_the_calls_alone_gives_no_pass(self):
         self.build("slow,wrong")
         self.campaign([1], *FIRST)
-        (self.work / "list").write_text(self.report()["falls"][0]["name"])
+        self.acknowledge()
         self.assertRegex(self.campaign([3], *CUT_SHORT, "--acknowledged=list"),
-                         "known violations ended the search.*1 known violation")
+                         "known violations ended .*1 known violation")
 
     def test_a_setting_that_only_some_engines_can_use_is_an_omission(self):
         left_out = goals.LeftOut([{"backends": {}, "engines": {}, "cut_short": [], "offered": [], "ineffective": {
@@ -238,55 +216,50 @@ class VerdictsTest(unittest.TestCase):
         with mock.patch.dict(os.environ, GITHUB_RUN_ID="2"):
             self.assertEqual(self.report()["verdict"], "unfit")
 
-    def test_an_earlier_violation_confirms_no_fix(self):
+    def test_another_violation_or_a_crash_in_a_replay_is_a_finding_and_confirms_no_fix(self):
         self.build("late")
         self.campaign([1], *QUICK)
-        for faults, line in (("late,early", "another violation ends its traces"),
-                             ("late,apply", "its replay crashed")):
+        for faults, found in ("late,early", "^no_machine_failure"), ("late,apply", "^no_panic"):
             self.build(faults)
-            self.assertIn(line, self.campaign([1], *QUICK))
-            self.assertEqual(self.state(LATE), "known")
+            self.assertIn("another violation ends it first", self.campaign([1], *FIRST))
+            self.assertEqual((self.state(LATE), self.state(found)), ("known", "new"))
 
-    def test_inapplicable_actions_need_a_search_to_confirm_a_fix(self):
+    def test_a_trace_that_ends_at_an_excused_violation_is_stale(self):
+        self.build("late")
+        self.campaign([1], *QUICK)
+        self.build("late,early")
+        self.campaign([1], *FIRST)
+        self.campaign([0], "trace", "no_machine_failure", "--acknowledge=list")
+        self.assertIn("is stale (another violation ends it first)",
+                      self.campaign([3], *QUICK, "--acknowledged=list", "--for=4s"))
+
+    def test_a_stale_trace_is_searched_for_with_its_own_settings(self):
         self.build("late")
         self.campaign([1], *QUICK)
         store = Store(self.store)
-        (name,) = store.falls()
-        head = store.exhibits(name)[0].read_text()
-        stale = re.sub(r"(?m)^(fingerprints|no_ops): .*\n", "", head).replace("PROPOSE", "RESTART")
-        shutil.rmtree(self.store / "falls" / name)
-        store.add_exhibit(name, stale.encode(), ".textproto")
+        (name,) = stored.violations(store)
+        head = stored.files(store, name)[0].read_text()
+        stored.replace(store, name, re.sub(r"(?m)^(fingerprints|no_ops): .*\n", "", head).replace("PROPOSE", "RESTART").encode())
         shutil.copytree(self.store, self.work / "stale")
-        for faults, more, state in (("late,", (), "known"), ("none", ("--runs=16",), "fixed"),
-                                    ("none", ("--steps=50", "--runs=99"), "known"),
-                                    ("none", ("--set=link_capacity=77",), "known"),
-                                    ("none", ("--runs=1",), "known"),
+        for faults, more, state in (("none", ("--steps=5",), "fixed"), ("late,", ("--steps=5", "--runs=1"), "known"),
                                     ("late,", ("--ignore", name.partition("-")[0]), "known")):
             shutil.rmtree(self.store)
             shutil.copytree(self.work / "stale", self.store)
             self.build(faults)
-            code = int(state == "known")
-            self.assertIn("actions do not apply", self.campaign([code], *QUICK, *more))
+            self.assertIn("is stale: some actions", self.campaign([int(state == "known")], *QUICK, *more))
             self.assertEqual(self.state(LATE), state)
 
-    def test_a_violation_fails_every_night_until_it_is_acknowledged_or_fixed(self):
-        self.build("late")
-        words = *FIRST, "--acknowledged=list"
-        self.assertIn("cannot read list", self.campaign([2], *words))
-        (self.work / "list").write_text("")
-        self.campaign([1], *words)
-        self.assertIn("1 known violation", self.campaign([1], *words, "--seed=2"))
-        (row,) = self.report()["falls"]
-        self.assertEqual((row["state"], row["red"]), ("known", True))
-        self.campaign([1], *FIRST)
-        for code, line in ((0, row["name"]), (0, row["signature"]), (1, f"# {row['name']}"),
-                           (0, f"{row['name']}  # Later.")):
-            (self.work / "list").write_text(f"# Why.\r\n{line}\r\n")
-            printed = self.campaign([code], *words)
-            self.assertEqual(printed.count(f"add this line to {self.work}/list:\n    {row['name']}\n"), code)
-            self.assertEqual(self.report()["verdict"], ("green", "red")[code])
-        self.build("none")
-        self.campaign([0], *words)
+    def test_a_background_process_and_much_output_stop_no_campaign(self):
+        (self.work / "counter").write_text(f"""#!/bin/sh
+sleep 600 & echo $! >>"$0.sleeps"
+case $* in *--for*) yes | head -c 40000000; du -sk .. >>"$0.sizes" ;; esac
+FAULTS=none exec "{COUNTER}" "$@"
+""")
+        (self.work / "counter").chmod(0o755)
+        self.campaign([0], *QUICK)
+        self.assertLess(max(int(line.split()[0]) for line in (self.work / "counter.sizes").open()), 1000)
+        for pid in (self.work / "counter.sleeps").read_text().split():
+            self.assertFalse(is_running(pid))
 
     def test_a_minimization_that_takes_too_long_is_repeated_with_a_limit(self):
         path, trace = self.work / "slow", self.work / "trace"
@@ -307,9 +280,7 @@ exec "{self.build("none")}" "$@"
         self.assertIn(row["story"].strip(), html.unescape(opening))
         self.assertIn(row["replay"], opening)
         shutil.rmtree(self.store)
-        done = subprocess.run(row["replay"], shell=True, cwd=self.work / "report", text=True,
-                              capture_output=True, check=False)
-        self.assertIn(row["signature"], done.stdout)
+        travel.check(self, travel.moved(self.work / "report", self.work / "copy"), row["signature"], commands=2)
 
     def test_every_engine_lists_its_missed_goals_and_ignored_checks(self):
         self.build("goal")
@@ -322,11 +293,10 @@ exec "{self.build("none")}" "$@"
             self.assertIn("log_matching", report["ignored"])
 
     def test_a_damaged_file_gives_no_pass(self):
-        self.build("early")
-        self.campaign([1], *QUICK)
-        (self.work / "list").write_text(self.report()["falls"][0]["name"])
-        listed = *FIRST, "--acknowledged=list"
-        self.campaign([0], *listed, "--seed=2")
+        self.build("late")
+        self.campaign([1], *FIRST)
+        self.build("none")
+        self.campaign([0], *QUICK, "--seed=2")
         self.assertEqual(self.report()["verdict"], "green")
         whole = self.store.rename(self.work / "whole")
         files = {path.parent: path for path in whole.glob("[fgr]*/**/*.*")}.values()
@@ -334,41 +304,31 @@ exec "{self.build("none")}" "$@"
             with self.subTest(path):
                 data = path.read_bytes()
                 path.write_bytes((b"", b"\xff" + data, b"[" * 10**5, data[:-9])[number % 4])
-                for words in ("report",), listed, ("merge", "whole"):
+                for words in ("report",), *[QUICK] * (path.parent.name != "runs"), ("merge", "whole"):
                     shutil.rmtree(self.store, ignore_errors=True)
                     if words[0] != "merge":
                         shutil.copytree(whole, self.store)
-                    self.campaign([3] if words is listed else [0], *words)
+                    self.campaign([0] if words[0] == "merge" else [3], *words)
                     self.assertNotEqual(self.report()["verdict"], "green", words)
                 path.write_bytes(data)
 
     def test_a_change_fails_if_it_makes_a_known_violation_more_frequent(self):
         change = self.build("early")
         self.campaign([1], *QUICK)
-        for code, faults in (3, "early"), (1, "none"):
+        self.acknowledge()
+        for code, faults, engine in (3, "early", "node"), (1, "none", "node"), (1, "none", "calls"):
+            shutil.rmtree(self.store)
             with mock.patch.object(frequency, "RUNS_MAX", 30), mock.patch.dict(os.environ):
                 self.assertEqual(code, pr_command.main(
-                    [*QUICK, f"--program={change}", f"--store={self.store}",
+                    [*QUICK, f"--engines={engine}", f"--program={change}", f"--store={self.store}",
+                     f"--acknowledged={self.work / 'list'}",
                      f"--base-program={self.build(faults, 'base')}"], ""))
 
     def test_the_p_value_is_that_of_fishers_exact_test(self):
-        self.assertAlmostEqual(frequency.p_value(1, 3, 4), 17 / 70)
-        self.assertAlmostEqual(frequency.p_value(0, 7, 10**6), 2**-7, places=5)
-        self.assertAlmostEqual(frequency.p_value(9, 0, 100), 1)
-
-    def test_stored_stalls_with_one_diagnosis_merge_and_stay_known(self):
-        store = Store(self.store)
-        for key in ("no_leader.terms_rise.voters_differ", "no_leader.votes_refused.voters_differ",
-                    "no_catch_up.not_applied", "member_behind.not_applied"):
-            record = falls.fall(f"progress: {key}", kind="schedule", inside_atlas=True)
-            record["sightings"]["a"] = falls.sighting(1, "calm", 1, {"sum": "", "commit": ""}, "", "")
-            store.add_fall(dict(record, told={"a": 1}))
-        (self.store / "format").write_text("raftproof-campaigns 2\n")
-        self.assertCountEqual(
-            [(one["signature"], falls.state(one), falls.times(one))
-             for one in Store(self.store).falls().values()],
-            [("progress: no_leader.voters_differ", "known", 2),
-             ("progress: member_behind.not_applied", "known", 2)])
+        self.assertAlmostEqual(frequency.p_value(1, 4, 3, 4), 17 / 70)
+        self.assertAlmostEqual(frequency.p_value(0, 10**6, 7, 10**6), 2**-7, places=5)
+        self.assertAlmostEqual(frequency.p_value(9, 100, 0, 100), 1)
+        self.assertAlmostEqual(frequency.p_value(0, 9, 1, 1), 0.1)
 
 
 if __name__ == "__main__":

@@ -6,22 +6,16 @@ import re
 import tempfile
 import unittest
 
-from harness.campaign import falls, wording
+from harness.campaign import wording
 from harness.campaign.engines.strategies import strategies_of
 from harness.campaign.program import Program
 from harness.campaign.report import junit, markdown, overview, page, sarif
 from harness.campaign.report.scope import scope
 from harness.campaign.store import Refused, Store
-from harness.campaign.tests.campaign_report_test import BUILD, any_run, view_of
+from harness.campaign.tests.campaign_report_test import any_run, view_of
+from harness.campaign.tests import stored
 
 FRAME = "    #4 0x55 in raft::wire::Decode(int) /src/raft/wire/codec.cc:7\n"
-
-
-def violation(signature, kind, evidence, inside=True):
-    record = falls.fall(signature, kind=kind, inside_atlas=inside)
-    record["sightings"]["night"] = falls.sighting(
-        1e9, "pct", 7, BUILD, "ci/raftproof run --seed 7", evidence)
-    return record
 
 
 class WordingTest(unittest.TestCase):
@@ -45,15 +39,14 @@ class WordingTest(unittest.TestCase):
                 ("died", "SIGABRT\nfirst\nno entry 7",
                  "engine pct failed: SIGABRT: no entry 7"),
                 ("died", "SIGKILL\n", "engine pct failed: SIGKILL")):
-            record = violation("x: key #", kind, evidence)
+            record = stored.record("x: key #", kind, evidence=evidence)
             self.assertEqual(wording.headline(record), expected)
 
     def test_every_format_has_the_example_and_the_label_but_not_the_key(self):
         for inside in (True, False):
             store = Store(self.folder / str(inside))
-            store.add_run(any_run("night"))
-            store.add_fall(violation("x: the_key", "schedule", "node 2 leads",
-                                     inside))
+            name = stored.add(store, "x: the_key", evidence="node 2 leads", inside=inside)
+            store.add_run(any_run("night", fell=[name]))
             view = overview.overview(store)
             for form in (page.page, markdown.markdown, junit.junit,
                          sarif.sarif):
@@ -82,7 +75,7 @@ class WordingTest(unittest.TestCase):
                         "2001-09-09 01:46 UTC",
             "Work": "3,000 runs and 3,000,000 simulated actions",
             "Checks": "0 histories checked for linearizability, 0 states explored",
-            "Engines": "pct", "Command": "ci/campaign --for 1m",
+            "Engines": "pct", "Options": "--for 1m",
             "Coverage goals not reached (simulator)": "cut"})
 
     def test_estimates_are_in_one_collapsed_section(self):
@@ -94,7 +87,7 @@ class WordingTest(unittest.TestCase):
             self.assertEqual(sections, 1)
             self.assertNotRegex(rest, "confidence|[Cc]hance")
 
-    def test_only_a_recent_raftproof_program_is_taken(self):
+    def test_only_a_raftproof_program_is_taken(self):
         def strategies(script):
             path = self.folder / "raftproof"
             path.write_text(f"#!/bin/sh\n{script}\n")
@@ -106,8 +99,6 @@ class WordingTest(unittest.TestCase):
         for script in ("exit 2", "echo '[1]'", "echo text", """echo '{"strategies": []}'"""):
             with self.assertRaisesRegex(Refused, "is this a raftproof program"):
                 strategies(script)
-        with self.assertRaisesRegex(Refused, "is raftproof 0.7.0; rebuild it"):
-            strategies("echo raftproof 0.7.0")
 
 
 if __name__ == "__main__":

@@ -1,7 +1,6 @@
 """`chaos --server`: runs a search or a replay, and reports its failures."""
 
 import argparse
-import collections
 import dataclasses
 import itertools
 import math
@@ -11,17 +10,12 @@ import shlex
 import shutil
 import time
 
-from harness.chaos.report import Report
+from harness.campaign.engines.trials import replay_command
+from harness.chaos.report import REPLAY, Report
 from harness.chaos.supervised import trace as traces
 from harness.chaos.supervised.errors import CannotRun
 from harness.chaos.supervised.outcome import Outcome
-from harness.chaos.supervised.search import (
-    NEARBY_MAX,
-    Search,
-    fails_alike,
-    proves_nothing,
-    recorded,
-)
+from harness.chaos.supervised.search import NEARBY_MAX, Search, recorded
 from harness.chaos.supervised.trace import Trace
 from harness.chaos.supervised.trial import FILES, HISTORY, TIMELINE
 from harness.chaos.supervised.worker import run_trial
@@ -52,14 +46,18 @@ class Command:
         self.files_changed: int | None = None  # None without a power cut.
         self.all_serve = True
         self.has_timeline = False
+        self.nearby_passed = 0
+
+    def server_options(self) -> str:
+        build = ("--build", self.options.build) if self.options.build else ()
+        return shlex.join(("--server", self.options.server, *build))
 
     def rerun(self, *words: object) -> str:
-        build = ("--build", self.options.build) if self.options.build else ()
-        return f"{CHAOS} {shlex.join(map(str, ('--server', self.options.server, *build, *words)))}"
+        return f"{CHAOS} {self.server_options()} {shlex.join(map(str, words))}"
 
     def keep(self, folder: pathlib.Path) -> None:
         """Keeps the files of the trial that ran last."""
-        folder.mkdir(exist_ok=True)
+        folder.mkdir(parents=True, exist_ok=True)
         shutil.rmtree(folder / FILES, ignore_errors=True)
         (folder / HISTORY).unlink(missing_ok=True)
         for name in TIMELINE, HISTORY, FILES:
@@ -68,7 +66,7 @@ class Command:
 
     def show(self, outcome: Outcome, folder: pathlib.Path, path: pathlib.Path) -> None:
         """Makes the trial of the trace at `path` the one that the reports show for its failure."""
-        rerun = self.rerun("--replay", path)
+        rerun = replay_command(self.server_options(), os.path.relpath(path, self.report.out))
         self.report.show(outcome.signature, outcome.account(), rerun, folder / TIMELINE, path)
 
     def minimize(self, trace: Trace, outcome: Outcome, path: pathlib.Path) -> Outcome | None:
@@ -86,15 +84,12 @@ class Command:
             print(f"  to minimize it further: {self.rerun('--replay', path, '--minimize-for', '10m')}")
         return confirmed
 
-    def explain(
-        self, trace: Trace, outcome: Outcome, folder: pathlib.Path, path: pathlib.Path | None = None
-    ) -> None:
-        """`path` is the file of the trace, if it has one."""
+    def explain(self, trace: Trace, outcome: Outcome, folder: pathlib.Path, is_given: bool = False) -> None:
+        """The file of --replay `is_given`, and keeps what it records."""
         options = self.options
         is_first = outcome.signature not in self.signatures
         self.keep(folder)
-        if not path:
-            traces.save(recorded(trace, outcome), path := folder / "trace.json")
+        traces.save(trace if is_given else recorded(trace, outcome), path := folder / "trace.json")
         if outcome.no_verdict:
             print(f"no verdict: seed {trace.seed}: {outcome.no_verdict}")
         elif outcome.failure:
@@ -143,36 +138,7 @@ class Command:
             if outcome.no_verdict or (outcome.failure and options.until_fall) or time.monotonic() >= end:
                 return
 
-    def run_nearby(self, trace: Trace) -> None:
-        count = self.options.runs or NEARBY_MAX
-        print(f"That proves nothing, so up to {counted(count, 'trial')} with nearby seeds and times follow.", flush=True)
-        others: collections.Counter[str] = collections.Counter()
-        passed = 0
-        for variant, outcome in self.search.nearby(trace, count):
-            if outcome.no_verdict or fails_alike(trace, outcome):
-                self.add(variant, outcome)
-                self.explain(variant, outcome, self.options.out / "nearby")
-                return
-            if outcome.failure:
-                others[outcome.signature] += 1
-                path = self.options.out / "nearby" / f"{variant.seed}.json"
-                path.parent.mkdir(exist_ok=True)
-                traces.save(recorded(variant, outcome), path)
-                print(f"another failure: {outcome.failure}\n  rerun: {self.rerun('--replay', path)}")
-            else:
-                passed += 1
-                self.report.add(self.search.result(variant, outcome, is_drawn=False))
-        rest = "".join(f"; {times} failed with '{name}'" for name, times in others.items())
-        print(f"The recorded failure did not recur: {counted(passed, 'nearby trial')} passed{rest}.")
-
-    def run_replay(self) -> None:
-        options, search = self.options, self.search
-        trace = traces.load(options.replay, search.server)
-        if options.stop_at:
-            target = dataclasses.replace(search.target, stop_at=options.stop_at)
-            outcome = run_trial(target, trace, search.folder)
-            raise CannotRun(f"the trial ended at {outcome.seconds:.3f} s, before the time of --stop-at")
-        outcome = search.run(trace, repeats=True)
+    def see_own(self, trace: Trace, outcome: Outcome) -> None:
         self.add(trace, outcome)
         if trace.journal_sha256:
             print(
@@ -181,9 +147,34 @@ class Command:
                 else "The trial differs from the recorded one: the trace, the server, its "
                 "description or the system has changed."
             )
-        self.explain(trace, outcome, options.out / "replay", options.replay)
-        if proves_nothing(trace, outcome):
-            self.run_nearby(trace)
+        self.explain(trace, outcome, self.options.out / REPLAY, is_given=True)
+
+    def see_nearby(self, trace: Trace, outcome: Outcome) -> None:
+        """The first one that fails has the folder `nearby`."""
+        if self.report.trials == 1:
+            print(f"That proves nothing, so up to {counted(self.options.runs or NEARBY_MAX, 'trial')} "
+                  "with nearby seeds and times follow.", flush=True)
+        if not (outcome.failure or outcome.no_verdict):
+            self.report.add(self.search.result(trace, outcome, is_drawn=False))
+            self.nearby_passed += 1
+            return
+        is_first = self.report.trials == 1 + self.nearby_passed
+        self.add(trace, outcome)
+        self.explain(trace, outcome, self.report.out / ("nearby" if is_first else f"nearby-{trace.seed}"))
+
+    def run_replay(self) -> None:
+        options, search = self.options, self.search
+        trace = traces.load(options.replay, search.server)
+        if options.stop_at:
+            target = dataclasses.replace(search.target, stop_at=options.stop_at)
+            outcome = run_trial(target, trace, search.folder)
+            raise CannotRun(f"the trial ended at {outcome.seconds:.3f} s, before the time of --stop-at")
+        replay = search.replay(trace, options.runs or NEARBY_MAX, lambda tried, outcome: (
+            self.see_own if tried is trace else self.see_nearby)(tried, outcome))
+        if replay.nearby_trials and replay.result != "same":
+            print(f"The recorded failure did not recur: {counted(self.nearby_passed, 'nearby trial')} passed.")
+        if replay.lacks_check:
+            self.report.doubts.append(f"the trace is stale: {replay.why_stale}")
 
     def print_evidence(self) -> None:
         changed = f"; power cuts changed {self.files_changed} files" * (self.files_changed is not None)
@@ -197,9 +188,9 @@ class Command:
 def run(options: argparse.Namespace, scratch: pathlib.Path, report: Report) -> None:
     """Raises CannotRun."""
     command = Command(options, scratch, report)
-    (options.out / TIMELINE).unlink(missing_ok=True)
     if options.replay:
         command.run_replay()
     else:
+        (options.out / TIMELINE).unlink(missing_ok=True)
         command.run_search()
     command.print_evidence()

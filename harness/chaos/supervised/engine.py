@@ -22,11 +22,11 @@ from harness.chaos import flags
 from harness.chaos.supervised import trace as traces
 from harness.chaos.supervised.command import CHAOS
 from harness.chaos.supervised.errors import CannotRun
+from harness.chaos.supervised.outcome import Outcome
 from harness.chaos.supervised.search import (
     NEARBY_MAX,
     Search,
     fails_alike,
-    proves_nothing,
     recorded,
 )
 from harness.chaos.supervised.trial import TIMELINE
@@ -73,24 +73,21 @@ def run(search: Search, options: argparse.Namespace) -> Report:
 
 def replay(search: Search, options: argparse.Namespace) -> Report:
     trace = traces.load(options.trace, search.server)
-    outcome = search.run(trace, repeats=False)
-    if options.nearby and proves_nothing(trace, outcome):
-        for _, other in search.nearby(trace, NEARBY_MAX):
-            if other.no_verdict or fails_alike(trace, other):
-                outcome = other
-                break
     if not options.json:
+        outcome = search.run(trace, repeats=False)
         print(outcome.account() if outcome.failure else outcome.no_verdict or "The failure does not reproduce.")
-    if outcome.no_verdict:
         return None
-    violation = {"signature": outcome.signature, "evidence": outcome.failure}
-    return {
-        "violation": violation if outcome.failure else None,
-        "seed": trace.seed,
-        "outside_fault_model": False,
-        "no_ops": 0,
-        "recorded": {"no_ops": 0},
-    }
+    trace = dataclasses.replace(trace, signature=options.signature or trace.signature)
+    findings: dict[str, dict[str, Any]] = {}
+
+    def see(tried: traces.Trace, outcome: Outcome) -> None:
+        if outcome.failure and outcome.signature not in findings:
+            traces.save(recorded(tried, outcome), path := options.out / f"{tried.seed}.json")
+            findings[outcome.signature] = {"signature": outcome.signature, "evidence": outcome.failure,
+                                           "own_seed": tried is trace, "trace": str(path)}
+
+    return dataclasses.asdict(search.replay(trace, options.other_seeds, see)) | {
+        "findings": list(findings.values()), "seed": trace.seed, "outside_fault_model": False}
 
 
 def minimize(search: Search, options: argparse.Namespace) -> Report:
@@ -130,8 +127,9 @@ def main() -> int:
     parser.add_argument("--minimize-for", type=units.seconds)
     for name in "--out", "--html":
         parser.add_argument(name, type=pathlib.Path)
-    for name in "--json", "--nearby":
-        parser.add_argument(name, action="store_true")
+    parser.add_argument("--json", action="store_true")
+    parser.add_argument("--signature")
+    parser.add_argument("--other-seeds", type=int, default=NEARBY_MAX)
     flags.add_trial(parser)
     options = parser.parse_args()
     flags.check_trial(parser, options)

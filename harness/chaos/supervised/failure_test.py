@@ -2,13 +2,16 @@
 """Tests what can be done with a failure, in `chaos --server` and in `campaign --server`."""
 
 import json
+import os
 import pathlib
 import re
+import shlex
 import signal
 import subprocess
 import sys
 import time
 
+from harness.campaign.tests import travel
 from harness.chaos.supervised import testing
 
 STORE = """
@@ -58,7 +61,20 @@ def lucky_in(trace):
     return f"{LOSING}import random\nif random.random() == {draw}:\n    exec({CORRECT!r})"
 
 
-class ChaosTest(testing.ServerCase):
+class Case(testing.ServerCase):
+    def installed(self):
+        """The environment of an installed copy, whose `raftproof` only starts `chaos`."""
+        if not (programs := self.folder / "bin").exists():
+            (programs / "path").mkdir(parents=True)
+            for path in *self.programs, self.programs[1].with_name("raftproof_supervisor"):
+                (programs / path.name).symlink_to(path)
+            (programs / "path/raftproof").write_text(f'#!/bin/sh\nshift\nexec {shlex.join(self.command()[:-2])} "$@"\n')
+            (programs / "path/raftproof").chmod(0o755)
+        return self.options["env"] | {"RAFTPROOF_NO_CHECKOUT": "1", "RAFTPROOF_EXECUTABLE": str(programs / "raftproof"),
+                                      "PATH": f"{programs / 'path'}:{os.environ['PATH']}"}
+
+
+class ChaosTest(Case):
     def fail_once(self):
         output = self.described(1, LOSING, *TRIALS, "--runs", 9, "--until-fall", "--no-minimize")
         (trace,) = self.folder.glob("out/*/trace.json")
@@ -81,8 +97,24 @@ class ChaosTest(testing.ServerCase):
         _, trace = self.fail_once()
         output = self.described(1, lucky_in(trace), "--replay", trace, "--runs", 100)
         self.assertRegex(output, r"(?s)differs from the recorded one.*nearby seeds.*failed: seed")
-        self.assertIn("exactly", self.chaos(1, "--server", "server.py", "--replay", "out/nearby/trace.json"))
+        self.assertIn("exactly", self.chaos(1, "--server", "server.py", "--replay", "out/replay/nearby/trace.json"))
         self.assertIn("3 nearby trials passed", self.described(0, CORRECT, "--replay", trace, "--runs", 3))
+
+    def test_another_failure_of_a_nearby_trial_fails_a_replay(self):
+        _, trace = self.fail_once()
+        draw = f"random.Random({json.loads(trace.read_text())['seed']}).random()"
+        exits = f"{store('sys.exit(1)')}import random\nif random.random() == {draw}:\n    exec({CORRECT!r})"
+        self.assertRegex(self.described(1, exits, "--replay", trace, "--runs", 2), "(?s)exited.*did not recur")
+
+    def test_a_report_works_in_a_copy_and_a_replay_leaves_it_alone(self):
+        self.options["env"] = self.installed()
+        _, trace = self.fail_once()
+        before = self.report()
+        self.chaos(1, "--server", "server.py", "--replay", trace)
+        self.assertEqual(self.report(), before)
+        copy = travel.moved(self.folder / "out", self.folder / "a copy")
+        for report in copy, travel.moved(copy / "replay", self.folder / "replay"):
+            travel.check(self, report, "repeats the recorded one exactly", 1, self.installed())
 
     def test_a_replay_stops_for_a_debugger(self):
         _, trace = self.fail_once()
@@ -127,18 +159,13 @@ class ChaosTest(testing.ServerCase):
         )
 
 
-class CampaignTest(testing.ServerCase):
+class CampaignTest(Case):
     def campaign(self, code, *arguments):
         """Runs it as an installed copy does."""
-        if not (programs := self.folder / "bin").exists():
-            programs.mkdir()
-            for path in *self.programs, self.programs[1].with_name("raftproof_supervisor"):
-                (programs / path.name).symlink_to(path)
-        installed = {"RAFTPROOF_NO_CHECKOUT": "1", "RAFTPROOF_EXECUTABLE": str(programs / "raftproof")}
         done = subprocess.run(
             [sys.executable, "-P", "-m", "harness.campaign", *map(str, arguments)],
             check=False,
-            **self.options | {"env": self.options["env"] | installed},
+            **self.options | {"env": self.installed()},
         )
         self.assertEqual(done.returncode, code, done.stdout)
         self.assertNotIn("Traceback", done.stdout)
@@ -154,17 +181,16 @@ class CampaignTest(testing.ServerCase):
         self.assertIn("The checker's reason", output)
         self.assertIn(f"campaign trace {name} --server mine.py\n", output)
         self.assertIn("CONFLICT", self.campaign(0, "trace", name, "--server", "mine.py").partition("Replaying")[2])
-        self.campaign(0, "report", "--server", "mine.py", "--out", "out")
+        self.campaign(1, "report", "--server", "mine.py", "--out", "out")
         (row,) = self.report()["falls"]
         self.assertIn("CONFLICT", (self.folder / "out" / row["page"]).read_text())
-        self.assertRegex(row["replay"], rf'^env -C .* raftproof chaos --server mine.py --replay "\$PWD"/{name}.json$')
-        self.assertIn("exactly", self.chaos(1, "--server", "mine.py", "--replay", f"out/{name}.json",
-                                            "--out", "replayed"))
+        self.campaign(0, "trace", name, "--server", "mine.py", "--acknowledge", "known")
+        copy = travel.moved(self.folder / "out", self.folder / "copy")
+        travel.check(self, copy, "repeats the recorded one exactly", 1, self.installed())
 
-        (self.folder / "known").write_text(name)
         rare = "--faults", "pause", "--jobs", 2, "--runs", 4
-        output = self.search(0, lucky_in(self.folder / "out" / row["file"]), *rare, "--acknowledged", "known")
-        self.assertRegex(output, rf"(?s){name}: still reproduces.*4 runs.*1 known violation not fixed")
+        output = self.search(0, lucky_in(copy / row["file"]), *rare, "--acknowledged", "known")
+        self.assertRegex(output, r"(?s)4 runs.*1 known violation not fixed")
 
     def test_a_server_that_does_not_start_is_inconclusive(self):
         output = self.search(3, DESCRIPTION.format(command="false"), "--jobs", 1)

@@ -4,7 +4,7 @@ import argparse
 import collections
 import dataclasses
 import pathlib
-from collections.abc import Iterator
+from collections.abc import Callable
 
 from harness.campaign.engines.trials import Goal, Result
 from harness.chaos.supervised import faults
@@ -40,18 +40,18 @@ def recorded(trace: Trace, outcome: Outcome) -> Trace:
     )
 
 
-def proves_nothing(trace: Trace, outcome: Outcome) -> bool:
-    """Whether a replay has passed without repeating the trial that had failed."""
-    return (
-        trace.journal_sha256 not in ("", outcome.journal_sha256)
-        and trace.signature != NO_FAILURE
-        and not (outcome.failure or outcome.no_verdict)
-    )
-
-
 def fails_alike(trace: Trace, outcome: Outcome) -> bool:
     """A trace of release 0.8.0 has no signature, so any failure counts."""
     return bool(outcome.failure) and trace.signature in ("", outcome.signature)
+
+
+@dataclasses.dataclass
+class Replay:
+    """The one result of a trace's replay, as in harness/campaign/replays.py."""
+    result: str = "pass"
+    why_stale: str = ""
+    lacks_check: bool = False
+    nearby_trials: int = 0
 
 
 class Search:
@@ -113,14 +113,27 @@ class Search:
         minimizer.minimize()
         return minimizer.trace, self.run(minimizer.trace, repeats=True), minimizer.timed_out
 
-    def nearby(self, trace: Trace, count: int) -> Iterator[tuple[Trace, Outcome]]:
-        """Yields trials like `trace`, until one fails alike."""
-        for number in range(1, count + 1):
-            variant = traces.vary(trace, number, self.server.timeout)
-            outcome = self.run(variant, repeats=False)
-            yield variant, outcome
-            if fails_alike(trace, outcome):
-                return
+    def replay(self, trace: Trace, nearby: int, see: Callable[[Trace, Outcome], None]) -> Replay:
+        """A trial that differs from the recorded failure proves nothing, so up to `nearby`
+        similar ones follow. `see` gets each trial while `folder` has its files."""
+        replay, tried = Replay(), trace
+        while True:
+            outcome = self.run(tried, repeats=tried is trace)
+            see(tried, outcome)
+            if outcome.failure:
+                replay.result = "same" if fails_alike(trace, outcome) else "other"
+            elif outcome.no_verdict or (outcome.undecided and tried is trace):
+                replay.why_stale = outcome.no_verdict.partition("\n")[0] or "linearizability is undecided"
+            elif trace.signature not in ("", NO_FAILURE) and trace.journal_sha256 == outcome.journal_sha256:
+                replay.why_stale, replay.lacks_check = "the trial repeats, but its check does not fail", True
+            is_changed = trace.signature != NO_FAILURE and trace.journal_sha256 not in ("", outcome.journal_sha256)
+            if replay.result == "same" or replay.why_stale or replay.nearby_trials == nearby or not is_changed:
+                break
+            replay.nearby_trials += 1
+            tried = traces.vary(trace, replay.nearby_trials, self.server.timeout)
+        if replay.result == "pass" and replay.why_stale:
+            replay.result = "stale"
+        return replay
 
     def goals(self, outcome: Outcome) -> dict[str, Goal]:
         """What trials without a failure must show, to have tested the server at all."""

@@ -1,8 +1,5 @@
-"""Finds the keys of the library's messages in a text.
-
-A table maps each key to the format string of its message. The current table is
-invariants/keys/message_keys.inc, and that of release 0.3.0 is in messages_030.py.
-"""
+"""Finds the key of a failed check in invariants/keys/message_keys.inc, which maps
+each key to the format string of its message."""
 
 import functools
 import re
@@ -13,7 +10,6 @@ from harness.support.paths import ROOT
 TABLE = ROOT / "invariants/keys/message_keys.inc"
 ROW = re.compile(r'^\{"([^"]*)", "(.*)"\},$', re.MULTILINE)
 VARIABLE = re.compile(r"\{[^}]*\}|[}0-9]")
-MESSAGE_TYPE = re.compile(r"Msg[A-Za-z]*")
 
 
 def unescaped(literal: str) -> str:
@@ -36,35 +32,6 @@ def parts_of(message: str) -> tuple[str, ...]:
 
 def length_of(message: str) -> int:
     return sum(map(len, parts_of(message)))
-
-
-def consume(message: str, text: str) -> str | None:
-    """Returns `text` without the letters of the message, or None if absent."""
-    end = 0
-    for part in parts_of(message):
-        end = text.find(part, end)
-        if end < 0:
-            return None
-        end += len(part)
-    for part in reversed(parts_of(message)):
-        end = text.rfind(part, 0, end)
-        blank = re.sub("[A-Za-z]", "\0", part)
-        text = text[:end] + blank + text[end + len(part) :]
-    return text
-
-
-def key_of_message(masked: str, table: Mapping[str, str]) -> str:
-    """KeyOfMessage of invariants/keys/message_key.h, for text without numbers."""
-    keys, rest = set(), masked
-    for key in sorted(table, key=lambda key: (-length_of(table[key]), key)):
-        if "_fuzz-" in key:  # The simulator does not link fuzz targets.
-            continue
-        if (blanked := consume(table[key], rest)) is not None:
-            keys.add(key.partition("/")[0])
-            rest = blanked
-    if not keys:
-        return f"unlisted {masked}"
-    return "+".join(sorted(keys | set(MESSAGE_TYPE.findall(rest))))
 
 
 def is_instance(text: str, message: str) -> bool:
