@@ -9,6 +9,12 @@ on:
   schedule:
     - cron: "17 1 * * *"
   workflow_dispatch:
+    inputs:
+      new_store:
+        description: Begin with an empty store if none is restored
+        type: boolean
+      retire:
+        description: The name of a stale violation that is gone
 
 permissions:
   contents: read
@@ -24,7 +30,7 @@ env:
   NIGHT_TIME: 3h
   SHARDS: 4
   NO_STORE: >-
-    No campaign store was restored, so known violations count as new. Unused
+    No campaign store was restored, so no stored trace is replayed. Unused
     caches expire; each nightly run keeps its store as the artifact
     merged-store.
 
@@ -56,7 +62,7 @@ jobs:
       - name: Warn if no store was restored
         run: test -f out/campaign/format || echo "::warning::$NO_STORE"
       - name: Run a campaign on the change
-        run: ci/campaign pr --base "origin/$GITHUB_BASE_REF" --for "$CHANGE_TIME" --acknowledged ci/acknowledged.txt
+        run: ci/campaign pr --base "origin/$GITHUB_BASE_REF" --for "$CHANGE_TIME" --acknowledged ci/acknowledged
       - name: Write the report
         if: always()
         run: ci/campaign report --out report
@@ -85,14 +91,25 @@ jobs:
         with:
           cache: campaign
       - name: Restore the campaign store
+        id: restore
         uses: actions/cache/restore@v6
         with:
           path: out/campaign
           key: campaigns-
           restore-keys: campaigns-
-      - name: Warn if no store was restored
-        run: test -f out/campaign/format || echo "::warning::$NO_STORE"
+      # An outage of the cache looks like a miss, and this night's store would replace the last.
+      - name: Require the store of the last night
+        if: steps.restore.outputs.cache-matched-key == '' && !inputs.new_store
+        run: |
+          echo "::error::$NO_STORE Repeat this job, or run the workflow with new_store."
+          exit 1
+      - name: Retire a violation
+        if: inputs.retire
+        env:
+          NAME: ${{ inputs.retire }}
+        run: ci/campaign trace --retire -- "$NAME"
       - name: Run one shard of the campaign
+        id: campaign
         env:
           SHARD: ${{ matrix.shard }}
         run: |
@@ -100,9 +117,9 @@ jobs:
           # A repeated job keeps the seed, so that the report counts it as this shard.
           ci/campaign batch --seed "$GITHUB_RUN_ID" \
             --shard "$SHARD/$SHARDS" --engines all \
-            --for "$NIGHT_TIME" --acknowledged ci/acknowledged.txt
+            --for "$NIGHT_TIME" --acknowledged ci/acknowledged
       - uses: actions/upload-artifact@v7
-        if: always()
+        if: always() && steps.campaign.outcome != 'skipped'
         with:
           name: store-${{ matrix.shard }}
           overwrite: true

@@ -25,6 +25,7 @@ from harness.support.toolchain import tool
 WORKFLOW = ROOT / ".github/workflows/campaigns.yml"
 CHECKS = ROOT / ".github/workflows/checks.yml"
 RELEASE = ROOT / ".github/workflows/release.yml"
+SAMPLE = ROOT / "ci/packaging/campaign-workflow.yml"
 PARTS = ROOT / ".github/workflows/nightly.yml"
 BAZEL = """#!/bin/sh
 case "$*" in
@@ -57,18 +58,30 @@ cache=$(sed 's/.*--disk_cache=//; s/ .*//' .bazelrc.user)
 echo >>"$cache/runs"
 echo "run $(wc -l <"$cache/runs")"
 """
-NO_STORE = "::warning::No campaign store was restored"
+# Stands in for an installed program: its campaign adds a line to the store.
+SAMPLE_PROGRAM = """#!/bin/sh -e
+mkdir -p store report
+case "$2" in
+  report) ;;
+  trace) echo "$*" >>store/log ;;
+  *) echo "night $GITHUB_RUN_ID" >>store/log ;;
+esac
+"""
+NO_STORE = "No campaign store was restored"
 EXPRESSION = re.compile(r"\$\{\{ (\S+) \}\}")
 
 
-def check_memory(workflow):
-    """Only a store that was merged is kept."""
-    steps = workflow["jobs"]["morning"]["steps"]
-    merge, save, upload = (
-        next(step for step in steps if word in str(step))
-        for word in ("ci/campaign merge", "cache/save", "merged-store"))
-    for step in (save, upload):
-        assert f"steps.{merge['id']}.outcome == 'success'" in step["if"], step
+def holds(condition, values, has_failed):
+    """A step's `if`, which may be a conjunction of calls, comparisons and values."""
+    def is_true(term):
+        name, *comparison = term.split()
+        if name in ("always()", "failure()"):
+            return name == "always()" or has_failed
+        if comparison:
+            return (str(values.get(name, "")) == comparison[1].strip("'")) == (comparison[0] == "==")
+        return bool(values.get(name.lstrip("!"))) != name.startswith("!")
+
+    return ("()" in condition or not has_failed) and all(map(is_true, filter(None, condition.split(" && "))))
 
 
 def check_shell(script):
@@ -87,6 +100,7 @@ class Host:
         self.run_id = "71"  # The next one's is a little higher.
         self.tag = ""
         self.values = {}  # Of expressions.
+        self.cache_is_down = False
         for name in ("bin", "home", "caches", "artefacts"):
             (folder / name).mkdir()
         self.write("bin/bazel", BAZEL.format(folder=folder))
@@ -156,7 +170,7 @@ class Host:
         return EXPRESSION.sub(lambda found: str(values[found[1]]), str(text))
 
     def use(self, work, action, options):
-        """What the actions do, with folders here."""
+        """What the actions do, with folders here. Returns the key of a restored cache."""
         name = action.split("@")[0].removeprefix("actions/")
         path = work / options["path"] if "path" in options else None
         if name == "checkout":
@@ -168,12 +182,13 @@ class Host:
         elif name in ("cache", "cache/restore"):
             found = sorted(self.folder.glob(
                 f"caches/{options['restore-keys']}*"))
-            if found:
+            if found and not self.cache_is_down:
                 shutil.copytree(found[-1], path, dirs_exist_ok=True)
+                return found[-1].name
         elif name == "cache/save":
             shutil.copytree(path, self.folder / "caches" / options["key"],
                             dirs_exist_ok=True)
-        elif name == "upload-artifact":
+        elif name == "upload-artifact" and path.exists():
             shutil.copytree(path, self.folder / "artefacts" / options["name"],
                             dirs_exist_ok=True)
         elif name == "download-artifact":
@@ -181,9 +196,10 @@ class Host:
             found = list(self.folder.glob(f"artefacts/{pattern}"))
             for one in found:
                 shutil.copytree(one, path / one.name if found[1:] else path)
+        return ""
 
     def steps(self, name, matrix):
-        """Those of a job that succeeds, with the steps of our own actions."""
+        """Those of a job, with the steps of our own actions."""
         last = []
         for step in self.workflow["jobs"][name]["steps"]:
             if step.get("uses", "").startswith("./"):
@@ -193,13 +209,13 @@ class Host:
                 yield from action["runs"]["steps"]
                 last += [one | {"uses": "cache/save"} for one in action["runs"]["steps"]
                          if one.get("uses", "").startswith("actions/cache@")]
-            elif step.get("if") != "failure()":
+            else:
                 yield step
         yield from last
 
-    def job(self, name, /, until=None, **matrix):
-        """Runs its steps in order; each must do well. Returns the output."""
-        output = ""
+    def job(self, name, /, until=None, codes=(), **matrix):
+        """Runs its steps in order. Those that fail must have these exit codes. Returns the output."""
+        output, failures = "", []
         work = self.folder / "-".join([name, self.run_id,
                                        *map(str, matrix.values())])
         env = {**os.environ, "PATH": f"{self.folder}/bin:{os.environ['PATH']}",
@@ -216,8 +232,12 @@ class Host:
         for step in self.steps(name, matrix):
             paths.write_text("")
             outputs.write_text("")
+            outcome = f"steps.{step.get('id')}.outcome"
+            self.values[outcome] = "skipped"
+            if not holds(step.get("if", ""), self.values, bool(failures)):
+                continue
             if "uses" in step:
-                self.use(work, step["uses"], {
+                self.values[f"steps.{step.get('id')}.outputs.cache-matched-key"] = self.use(work, step["uses"], {
                     key: self.value(value, matrix)
                     for key, value in step.get("with", {}).items()})
                 continue
@@ -231,15 +251,47 @@ class Host:
                 cwd=work if work.exists() else self.folder,
                 stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                 stderr=subprocess.STDOUT)
-            assert done.returncode == 0, (
-                f"{name}: {step}:\n{done.stdout[-4000:]}")
+            failures += [done.returncode] * (done.returncode != 0)
+            assert failures == list(codes[:len(failures)]), f"{name}: {step}:\n{done.stdout[-4000:]}"
+            self.values[outcome] = "failure" if done.returncode else "success"
             output += done.stdout
             env["PATH"] = ":".join([*paths.read_text().split(), env["PATH"]])
             self.values |= (f"steps.{step['id']}.outputs.{line}".split("=", 1)
                             for line in outputs.read_text().splitlines())
             if until and step.get("id") == until:
                 break
+        assert failures == list(codes), f"{name}: {output[-4000:]}"
         return output
+
+
+def check_outage(host, shard):
+    """A night without the last store keeps none."""
+    shutil.rmtree(host.folder / "artefacts")
+    before = sorted(host.folder.glob("caches/campaigns-*"))
+    host.run_id, host.cache_is_down = "75", True
+    assert f"::error::{NO_STORE}" in host.job("night", codes=(1,), shard=shard)
+    host.cache_is_down = False
+    host.job("morning", codes=(2, 2))
+    assert sorted(host.folder.glob("caches/campaigns-*")) == before
+
+
+def check_sample(host):
+    """The manual's workflow keeps its store through an outage of the cache."""
+    host.workflow = yaml.safe_load(SAMPLE.read_text())
+    job = host.workflow["jobs"]["campaign"]
+    job["steps"] = [step for step in job["steps"] if step.get("name") != "Install Raftproof"]
+    host.write("bin/raftproof", SAMPLE_PROGRAM)
+
+    def night(number, codes=(), is_down=False, **inputs):
+        host.run_id, host.cache_is_down = f"8{number}", is_down
+        host.values = {"github.run_number": number, **{f"inputs.{key}": value for key, value in inputs.items()}}
+        host.job("campaign", codes=codes)
+        return (max(host.folder.glob("caches/raftproof-*")) / "log").read_text()
+
+    assert night(1) == night(2, (1,), is_down=True) == "night 81\n"
+    assert night(3) == "night 81\nnight 83\n"
+    assert night(4, retire="a; b").endswith("--retire -- a; b\nnight 84\n")
+    assert night(5, is_down=True, new_store=True) == "night 85\n"
 
 
 def check_pull_requests(host):
@@ -284,7 +336,6 @@ def check_release(host):
 
 def main():
     workflow = yaml.safe_load(WORKFLOW.read_text())
-    check_memory(workflow)
     shards = workflow["jobs"]["night"]["strategy"]["matrix"]["shard"]
     assert len(shards) == workflow["env"]["SHARDS"], shards
     # Naming the engines replaces the default ones.
@@ -292,9 +343,11 @@ def main():
     assert engines == table.ALL, engines
     with tempfile.TemporaryDirectory() as folder:
         host = Host(pathlib.Path(folder), workflow)
+        host.values["inputs.new_store"] = True
         for shard in shards[:2]:
-            assert NO_STORE in host.job("night", shard=shard)
-        host.job("morning")
+            host.job("night", shard=shard)
+        host.values["inputs.new_store"] = False
+        host.job("morning", codes=(3,))
         assert host.summary.read_text().startswith("## Inconclusive: only 2 of 4 shards")
         host.run_id = "70"
         assert NO_STORE not in host.job("change")
@@ -315,9 +368,11 @@ def main():
         shutil.rmtree(host.folder / "artefacts/store-2")
         host.job("morning", until="merge")
         assert len(Store(host.folder / "morning-72/out/campaign").runs()) == 3
+        check_outage(host, shards[0])
         check_pull_requests(host)
         check_parts(host)
         check_release(host)
+        check_sample(host)
     print("all workflow tests passed")
 
 

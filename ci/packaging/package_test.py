@@ -114,7 +114,7 @@ class PackageTest(unittest.TestCase):
         # A file of the user must not replace a module.
         (self.work / "json.py").write_text("raise SystemExit(9)\n")
         output = self.campaign(1, *VIOLATING)
-        self.campaign(0, "report")
+        self.campaign(1, "report")
         row = self.report()["falls"][0]
         self.assertEqual(row["see"], f"raftproof campaign trace {row['name']}")
         self.assertIn(row["see"], output)
@@ -140,7 +140,7 @@ class PackageTest(unittest.TestCase):
         self.assertTrue((ROOT / place["artifactLocation"]["uri"]).is_file())
 
         self.campaign(0, "merge", "out/campaign", "--store", "merged")
-        self.campaign(0, "report", "--store", "merged")
+        self.campaign(1, "report", "--store", "merged")
         self.assertEqual(self.report("merged/report")["falls"][0]["name"],
                          row["name"])
 
@@ -154,7 +154,7 @@ class PackageTest(unittest.TestCase):
         campaign_store.unpack(FIXTURES["0.3.0"] / "campaign", self.work / "old")
         violations = len(list(self.work.glob("old/falls/*.json")))
         self.assertGreater(violations, 0)
-        self.campaign(0, "report", "--store", "old")
+        self.campaign(1, "report", "--store", "old")
         rows = self.report("old/report")["falls"]
         self.assertEqual(len(rows), violations)
         for row in rows:
@@ -235,7 +235,7 @@ class PackageTest(unittest.TestCase):
         subject = "--subject", "python3 kit/tinyraft_adapter.py"
         self.expect(0, "raftproof", "check-subject", *subject)
         self.campaign(1, *SMALL[2:], *subject, *TINYRAFT_SEARCH.split(), "--no-minimize")
-        self.campaign(0, "report", *subject)
+        self.campaign(1, "report", *subject)
         folder = "out/campaign-tinyraft/report"
         row, = self.report(folder)["falls"]
         self.assertTrue((self.work / folder / row["page"]).is_file())
@@ -243,10 +243,9 @@ class PackageTest(unittest.TestCase):
     def test_the_sample_workflow_fails_each_night_until_the_bug_is_fixed(self):
         workflow = yaml.safe_load((ROOT / "ci/packaging/campaign-workflow.yml").read_text())
         steps = workflow["jobs"]["campaign"]["steps"]
-        install, campaign, report = (step["run"] for step in steps if "run" in step)
+        install, require_store, retire, campaign, report = (step["run"] for step in steps if "run" in step)
         shutil.copytree(self.prefix / "share/raftproof/kits/python", self.work,
                         dirs_exist_ok=True)
-        (self.work / "known.txt").touch()
         (self.work / "runner").mkdir()
         tarball = pathlib.Path(shutil.copy(self.tarball, self.work))
         env = {**workflow["env"], "TARBALL": tarball.as_uri(), "PATH": os.environ["PATH"],
@@ -255,8 +254,11 @@ class PackageTest(unittest.TestCase):
         env["PATH"] = f"{(self.work / 'paths').read_text().strip()}:{env['PATH']}"
         for limit in TINYRAFT_SEARCH, "--runs 1":
             self.expect(1, "bash", "-ec", f"{campaign} --jobs 1 --no-minimize {limit}", env=env)
-        self.expect(0, "bash", "-ec", report, env=env)
-        self.assertTrue(self.report(steps[-1]["with"]["path"])["falls"])
+        self.expect(1, "bash", "-ec", report, env=env)
+        name = self.report(steps[-1]["with"]["path"])["falls"][0]["name"]
+        self.expect(0, "bash", "-ec", retire, env={**env, "NAME": name})
+        self.expect(1, "bash", "-ec", f"{campaign} --jobs 1 --no-minimize --runs 1", env=env)
+        self.assertIn("::error::", self.expect(1, "bash", "-ec", require_store, env=env).stdout)
 
     def test_the_c_and_go_kits_build_adapters(self):
         kits = self.prefix / "share/raftproof/kits"
