@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
+#include <cstdlib>
 #include <filesystem>
 #include <system_error>
 #include <utility>
@@ -185,9 +186,10 @@ std::string BackendFlags::CommandFor(std::string_view subcommand,
 std::string BackendFlags::CommandElsewhere(std::string_view subcommand,
                                            const std::string& path) const {
   const std::filesystem::path here = std::filesystem::current_path();
-  const std::string program =
-      Called().contains('/') ? (here / Called()).lexically_normal().string()
-                             : std::string(Called());
+  // A campaign knows the name of a script that starts this program.
+  const char* const named = std::getenv("RAFTPROOF_PAGE_PROGRAM");
+  std::string program(named != nullptr ? named : Called());
+  if (program.contains('/')) program = (here / program).lexically_normal();
   // The adapter's command may have relative paths.
   ChildOptions child = child_;
   child.command = fmt::format("cd {}; {}", ShellWord(here.string()), command());

@@ -235,7 +235,7 @@ class ScreensTest(page_case.PageCase):
     def test_the_command_can_be_copied(self):
         from selenium.webdriver.common.keys import Keys
         self.show(self.short, LAPTOP)
-        command = f"{page_case.RAFTPROOF} replay {TRACE} --verbose"
+        command = f"{page_case.RAFTPROOF} replay {TRACE.absolute()} --verbose"
         self.assertEqual(self.one("#command").text, command)
         self.one("#copy").click()
         deadline = time.monotonic() + 10

@@ -53,8 +53,8 @@ def write_page(store, program, path, **options):
     """Beside the trace. Returns its name, or None."""
     page = path.with_suffix(program.page_suffix)
     page.unlink(missing_ok=True)
-    program.called = failure.program_anywhere(store)
-    program.run("view", path, "--html", page, **options)
+    program.run("view", path, "--html", page, **options,
+                environment={"RAFTPROOF_PAGE_PROGRAM": failure.program_anywhere(store)})
     return page.name if page.exists() else None
 
 
