@@ -271,7 +271,7 @@ def check_outage(host, shard):
     host.run_id, host.cache_is_down = "75", True
     assert f"::error::{NO_STORE}" in host.job("night", codes=(1,), shard=shard)
     host.cache_is_down = False
-    host.job("morning", codes=(2, 2))
+    host.job("morning", codes=(2, 3))
     assert sorted(host.folder.glob("caches/campaigns-*")) == before
 
 

@@ -134,8 +134,7 @@ class PackageTest(unittest.TestCase):
             self.assertIn(row["signature"].partition(":")[0], text, name)
             self.assertIsNone(CHECKOUT_COMMAND.search(text), name)
         run, = json.loads((folder / "report.sarif").read_text())["runs"]
-        self.assertIn("raftproof campaign trace",
-                      run["tool"]["driver"]["rules"][0]["help"]["text"])
+        self.assertIn(row["replay"], run["results"][0]["message"]["text"])
         place = run["results"][0]["locations"][0]["physicalLocation"]
         self.assertTrue((ROOT / place["artifactLocation"]["uri"]).is_file())
 

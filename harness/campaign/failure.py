@@ -4,7 +4,7 @@ cause, and one command."""
 import pathlib
 import re
 import shlex
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from harness.campaign import called, falls, wording
@@ -104,12 +104,12 @@ def command(store: Store, trace: Trace) -> str:
     return trace_command(store, trace)
 
 
-def shown_in(store: Store, name: str, night: list[Record]) -> Trace:
+def shown_in(store: Store, name: str, night: Sequence[Record]) -> Trace:
     """Prefers a trace that has failed in these campaigns."""
     return shown(store, name, [run["shown"][name] for run in night if name in run["shown"]])
 
 
-def texts(store: Store, states: dict[str, str], night: list[Record], folder: object) -> Iterator[str]:
+def texts(store: Store, states: dict[str, str], night: Sequence[Record], folder: object) -> Iterator[str]:
     """These violations for a terminal, the gravest first. `folder` is that of --acknowledged."""
     traces = [shown_in(store, name, night) for name in states]
     for trace in sorted(traces, key=lambda one: (not one.record["black_box"], -one.record["last"])):

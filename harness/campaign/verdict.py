@@ -194,7 +194,9 @@ def command_like(store: Store, run: Record | None) -> str:
 
 def of_report(store: Store, night: Sequence[Record], stored: Collection[Record]) -> Verdict:
     """`night` has the attempts to judge, oldest first, and `stored` all campaigns."""
-    night, failing, doubts = renamed(store, night), {}, []
+    night = renamed(store, night)
+    failing: dict[str, str] = {}
+    doubts: list[str] = []
     chains = attempts.by_last_attempt(night)
     for chain in chains:
         excused = chain[-1]["states"].keys() - chain[-1]["failing"]

@@ -107,7 +107,7 @@ int main(int count, char** words) {
                      (is_long && Reaches(0) && Late(0));
   // One object serves as the output of every subcommand.
   printf("%s", R"({"strategies":[{"name":"random"}],"violation":null,"runs":50,)"
-               R"("program":{"stop_signal":"SIGTERM","options":{}},)"
+               R"("program":{"stop_signal":"SIGTERM","options":{}},"settings":{"drive":"atomic"},)"
                R"("search":{"verdict":"passed","applied_actions":1,"ineffective":{},)"
                R"("histories":0,"undecided_histories":0},)"
                R"("actions":1,"committed":0,"could_reach":{},"runs_outside_fault_model":0,)");

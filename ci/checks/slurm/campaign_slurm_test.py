@@ -90,7 +90,7 @@ class SlurmTest(Fixture):
         self.assert_kept(stored)
         self.assert_no_seed_repeats()
         store = Store(self.store)
-        name, = trace_set.violations(store)
+        name, = (row["name"] for row in result["violations"])
         self.assertTrue(trace_set.shown(store, name).story)
 
     def test_a_completed_task_that_is_requeued_runs_nothing(self):

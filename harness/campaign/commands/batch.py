@@ -5,7 +5,7 @@ import json
 import shutil
 import sys
 
-from harness.campaign import finish, goals, records, server, settings, summary, verdict
+from harness.campaign import acknowledged, finish, goals, records, server, settings, summary, verdict
 from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.commands.opening import open_for_campaign
 from harness.campaign.engines import choose, subjects, table
@@ -22,8 +22,9 @@ ENDED_EARLY = "an excused violation ended the search early; omit --until-violati
 
 def run_options(options, rest):
     """What `raftproof run` is told besides its seeds and limits."""
-    ending = ["--until-violation"] if options.until_violation else []
-    return [*rest, *ending]
+    # An engine would also stop at an excused violation.
+    has_excuses = options.acknowledged and any(acknowledged.read(options.acknowledged))
+    return [*rest, *["--until-violation"] * (options.until_violation and not has_excuses)]
 
 
 def check_run_options(program, words, engines):

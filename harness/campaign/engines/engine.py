@@ -9,6 +9,7 @@ or its `stop_signal`, and says then what it did.
 import dataclasses
 import pathlib
 import signal
+from collections.abc import Sequence
 from typing import Any
 
 from harness.campaign import seeds
@@ -47,7 +48,7 @@ class Fell:
     replays: bool = True
     exhibit: pathlib.Path | None = None  # A trace, or an input of a target.
     black_box: bool = False  # Of a subject: its users would notice.
-    story: str = None        # If minimization cannot explain it.
+    story: str | None = None  # If minimization cannot explain it.
     took: int = 0            # Actions of its slice until then. 0: all of them.
     in_calls: int = 0        # How many of `times` were runs of calls alone.
 
@@ -147,7 +148,7 @@ class Engine:
     name = ""
     target = None       # The fuzz target that it runs (targets.target_of).
     programs = {}       # The unit tests that it runs, by their labels.
-    options = ()        # Of its search, as a command line.
+    options: Sequence[str] = ()  # Of its search, as a command line.
     environment = {}    # More than the campaign's own.
     cwd = ""            # Of its process; empty: the folder of the slice.
     weight = 0.0        # In place of the one in shares.py. 0: that one.

@@ -11,7 +11,15 @@ import shutil
 import sys
 from collections.abc import Callable, Iterator
 
-from harness.campaign import called, failure, finish, records, runs, trace_set, wording
+from harness.campaign import (
+    called,
+    failure,
+    finish,
+    records,
+    runs,
+    trace_set,
+    wording,
+)
 from harness.campaign.commands.batch import copy_out
 from harness.campaign.commands.report_command import write_report
 from harness.campaign.merge import merge

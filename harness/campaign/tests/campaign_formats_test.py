@@ -10,8 +10,8 @@ from xml.etree import ElementTree
 from harness.campaign import falls
 from harness.campaign.report import junit, overview, sarif
 from harness.campaign.store import Store
-from harness.campaign.tests.campaign_report_test import any_run, view_of
 from harness.campaign.tests import stored
+from harness.campaign.tests.campaign_report_test import any_run, view_of
 from harness.support.paths import ROOT
 
 

@@ -19,9 +19,9 @@ from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.commands.canary_command import MUTANTS
 from harness.campaign.engines import choose, models, table
 from harness.campaign.program import Program
-from harness.campaign.trace_set import story_of
 from harness.campaign.store import Store
 from harness.campaign.tests import stored
+from harness.campaign.trace_set import story_of
 from harness.support.paths import ROOT
 from harness.support.stored_traces import flaws
 

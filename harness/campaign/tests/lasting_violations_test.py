@@ -132,8 +132,8 @@ class LastingViolationsTest(unittest.TestCase):
     def test_a_leftover_acknowledgement_must_go_before_it_can_excuse_a_regression(self):
         self.campaign(1, "bad")
         self.call(0, "trace", NAME, "--acknowledge=known", "--store=store", "--program=bad")
-        last_line = self.campaign(3, "good", "--acknowledged=known").splitlines()[-1]
-        subprocess.run(re.search("`(rm .*?)`", last_line)[1], shell=True, cwd=self.work, check=True)
+        output = self.campaign(3, "good", "--acknowledged=known")
+        subprocess.run(re.search("Inconclusive: .*`(rm .*?)`", output)[1], shell=True, cwd=self.work, check=True)
         (self.work / "known/notes").touch()
         self.assertIn("unusable acknowledgement: notes", self.campaign(0, "good", "--acknowledged=known"))
         self.campaign(1, "bad", "--acknowledged=known")

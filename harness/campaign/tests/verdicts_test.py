@@ -299,7 +299,7 @@ exec "{self.build("none")}" "$@"
         self.campaign([0], *QUICK, "--seed=2")
         self.assertEqual(self.report()["verdict"], "green")
         whole = self.store.rename(self.work / "whole")
-        files = {path.parent: path for path in whole.glob("[fgr]*/**/*.*")}.values()
+        files = [*{path.parent: path for path in whole.glob("[fg]*/**/*.*")}.values(), *whole.glob("runs/*")]
         for number, path in enumerate((*files, *whole.glob("*.json"))):
             with self.subTest(path):
                 data = path.read_bytes()
@@ -308,7 +308,8 @@ exec "{self.build("none")}" "$@"
                     shutil.rmtree(self.store, ignore_errors=True)
                     if words[0] != "merge":
                         shutil.copytree(whole, self.store)
-                    self.campaign([0] if words[0] == "merge" else [3], *words)
+                    # Without the record of the last campaign, a report is about the first.
+                    self.campaign([0] if words[0] == "merge" else [3, 1] if path.parent.name == "runs" else [3], *words)
                     self.assertNotEqual(self.report()["verdict"], "green", words)
                 path.write_bytes(data)
 

@@ -12,8 +12,8 @@ from harness.campaign.program import Program
 from harness.campaign.report import junit, markdown, overview, page, sarif
 from harness.campaign.report.scope import scope
 from harness.campaign.store import Refused, Store
-from harness.campaign.tests.campaign_report_test import any_run, view_of
 from harness.campaign.tests import stored
+from harness.campaign.tests.campaign_report_test import any_run, view_of
 
 FRAME = "    #4 0x55 in raft::wire::Decode(int) /src/raft/wire/codec.cc:7\n"
 

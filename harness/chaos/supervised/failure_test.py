@@ -55,10 +55,10 @@ def store(sync):
 CORRECT, LOSING = store("os.fsync(log.fileno())"), store("pass")
 
 
-def lucky_in(trace):
-    """The server loses writes, except with the trace's seed. The worker seeds `random` with it."""
+def lucky_in(trace, faulty=None):
+    """The server loses writes or is `faulty`, except with the trace's seed. The worker seeds `random` with it."""
     draw = f"random.Random({json.loads(trace.read_text())['seed']}).random()"
-    return f"{LOSING}import random\nif random.random() == {draw}:\n    exec({CORRECT!r})"
+    return f"{faulty or LOSING}import random\nif random.random() == {draw}:\n    exec({CORRECT!r})"
 
 
 class Case(testing.ServerCase):
@@ -102,8 +102,7 @@ class ChaosTest(Case):
 
     def test_another_failure_of_a_nearby_trial_fails_a_replay(self):
         _, trace = self.fail_once()
-        draw = f"random.Random({json.loads(trace.read_text())['seed']}).random()"
-        exits = f"{store('sys.exit(1)')}import random\nif random.random() == {draw}:\n    exec({CORRECT!r})"
+        exits = lucky_in(trace, store("os.fsync(log.fileno()); words[0].startswith('probe') or sys.exit(1)"))
         self.assertRegex(self.described(1, exits, "--replay", trace, "--runs", 2), "(?s)exited.*did not recur")
 
     def test_a_report_works_in_a_copy_and_a_replay_leaves_it_alone(self):
