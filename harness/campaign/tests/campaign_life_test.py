@@ -10,6 +10,7 @@ campaign_test.py runs the same steps in seconds, with a stand-in for raftproof.
 import argparse
 import json
 import pathlib
+import re
 import subprocess
 import tempfile
 import time
@@ -21,7 +22,7 @@ from harness.support.paths import ROOT
 
 CAMPAIGN = ROOT / "ci/campaign"
 SECONDS = 600
-PARTS = 6  # Campaigns, of which each has as much time.
+PARTS = 7  # Campaigns, of which each has as much time.
 
 
 class Life:
@@ -93,7 +94,15 @@ class Life:
         assert self.state() == "new"
 
     def mended(self):
-        self.campaign(0, "does not reproduce", "here", self.plain)
+        """A find late in a campaign takes four such campaigns to retire, or a command."""
+        process = self.start("here", self.plain)
+        text, _ = process.communicate()
+        names = re.findall(r"trace (\S+) --retire", text)
+        assert process.returncode == (3 if names else 0), text
+        assert re.search("does not reproduce|retired, because", text), text
+        for name in names:
+            self.call("trace", name, "--retire")
+        self.campaign(0, "No new violations", "here", self.plain)
         assert self.state() == "fixed"
 
     def back(self):
