@@ -44,6 +44,10 @@ std::string WithCode(std::string_view help) {
   return fmt::format("{}", fmt::join(words, " "));
 }
 
+std::string FieldNote(std::string_view field) {
+  return field.empty() ? "" : fmt::format(" (`{}`)", field);
+}
+
 std::string CoreValues(const SetupField& field) {
   constexpr std::string_view kRange = "a number from ";
   const ValueNames names = NamesOf(field);
@@ -57,7 +61,7 @@ void PrintCore() {
   for (const SetupField& field : SetupFields()) {
     fmt::print("| `{}` | {} | `{}` | {} |\n", field.name, CoreValues(field),
                FormatValue(NamesOf(field), Setup().*field.member),
-               WithCode(field.help));
+               WithCode(field.help) + FieldNote(field.library_field));
   }
 }
 
@@ -80,7 +84,7 @@ void PrintOptions(const Backend& backend) {
         option.number_max == 0 ? ""
                                : fmt::format("; or {} to {}", option.number_min,
                                              option.number_max),
-        option.help);
+        option.help + FieldNote(option.library_field));
   }
 }
 

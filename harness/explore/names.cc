@@ -10,12 +10,8 @@ namespace {
 // What tells a node from others, but for its name.
 uint64_t KindOf(const Setup& setup, uint64_t id) {
   uint64_t kind = id <= setup.nodes ? 0 : id <= setup.members() ? 1 : 2;
-  for (const uint64_t mask :
-       {setup.pre_vote, setup.check_quorum, setup.step_down_on_removal,
-        setup.no_proposal_forwarding, setup.batch_appends, setup.v1_changes,
-        setup.disable_conf_change_validation, setup.unlimited,
-        setup.merge_acknowledgements}) {
-    kind = kind << 1 | (mask >> (id - 1) & 1);
+  for (const SetupField& field : SetupFields()) {
+    if (field.is_per_node) kind = kind << 1 | (setup.*field.member >> (id - 1) & 1);
   }
   return kind;
 }

@@ -33,7 +33,7 @@ class NodeSpace final : public ScheduleSpace {
     }
     bytes.remove_prefix(std::min(bytes.size(), sizeof(seed)));
     Random random(seed);
-    const auto drawn = DrawUncombinedCluster(backend(), random);
+    const auto drawn = SeededNodeCluster(backend(), random);
     const ClusterSettings cluster = {drawn.setup, drawn.settings.options};
     if (!Contains(cluster)) return std::nullopt;
     return Schedule{.cluster = cluster,

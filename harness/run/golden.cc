@@ -5,7 +5,7 @@
 #include <sstream>
 
 #include "harness/action/apply.h"
-#include "harness/action/backend/draw_setup.h"
+#include "harness/action/backend/seeded_cluster.h"
 #include "harness/strategy/strategies.h"
 #include "harness/world/random.h"
 #include "harness/world/world.h"
@@ -38,7 +38,7 @@ GoldenRun Perform(GoldenRun run) {
   const StrategyRow* row = FindStrategy(run.strategy);
   RAFT_CHECK(row != nullptr, "unknown strategy '{}'", run.strategy);
   Random random(run.seed);
-  Setup setup = DrawPlainSetup(random);
+  Setup setup = SeededSetup(random);
   setup.drive = run.drive;
   setup.threads =
       run.drive >= static_cast<uint64_t>(Drive::kAsync) ? run.seed % 2 : 0;

@@ -11,37 +11,6 @@
 
 namespace harness {
 
-raft::Config CoreConfigOf(const Setup& setup, raft::NodeId id) {
-  const auto flag = [id](uint64_t mask) { return mask >> (id - 1) & 1; };
-  raft::Config config;
-  config.id = id;
-  config.election_tick = setup.election_tick;
-  config.heartbeat_tick = setup.heartbeat_tick;
-  config.async_storage_writes =
-      setup.drive >= static_cast<uint64_t>(Drive::kAsync);
-  config.max_size_per_message = setup.max_size_per_message;
-  config.max_committed_size_per_ready = setup.max_committed_size;
-  config.max_uncommitted_entries_size = setup.max_uncommitted_size;
-  config.max_inflight_messages = setup.max_inflight;
-  config.max_inflight_bytes = setup.max_inflight_bytes;
-  config.check_quorum = flag(setup.check_quorum);
-  config.pre_vote = flag(setup.pre_vote);
-  config.lease_margin = setup.lease_margin;
-  config.read_only_option = setup.lease_reads != 0
-                                ? raft::ReadOnlyOption::kLeaseBased
-                                : raft::ReadOnlyOption::kSafe;
-  config.disable_proposal_forwarding = flag(setup.no_proposal_forwarding);
-  config.disable_conf_change_validation =
-      flag(setup.disable_conf_change_validation);
-  config.batch_appends = flag(setup.batch_appends);
-  config.merge_acknowledgements = flag(setup.merge_acknowledgements);
-  config.step_down_on_removal = flag(setup.step_down_on_removal);
-  config.empty_repeated_probes = false;
-  config.jitter_seed = setup.jitter_seed;
-  config.jitter = setup.jitter != 0 ? raft::HashJitter : raft::NoJitter;
-  return config;
-}
-
 DrivenMember::DrivenMember(const Setup& setup, raft::NodeId id,
                            const Disk& disk)
     : Member(id), setup_(setup.Of(id)), disk_(disk) {}

@@ -130,7 +130,4 @@ class DrivenMember : public Member {
   invariants::Limits limits_ = FindLimits();
 };
 
-// The core's options for node `id`. `setup` is as that node has it.
-raft::Config CoreConfigOf(const Setup& setup, raft::NodeId id);
-
 }  // namespace harness

@@ -5,88 +5,14 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <limits>
 #include <optional>
 
 namespace harness {
 namespace {
 
-constexpr uint64_t kAny = std::numeric_limits<uint64_t>::max();
-constexpr uint64_t kMask = (1 << 9) - 1;  // The most of masks alone.
-
 // In the order of Drive.
 constexpr std::array<std::string_view, 7> kDriveNames = {
     "atomic", "sync", "async", "late", "disk", "node", "server"};
-
-constexpr auto kFields = std::to_array<SetupField>({
-    {"nodes", &Setup::nodes, 1, 9, "initial voters"},
-    {"learners", &Setup::learners, 0, 4, "initial learners"},
-    {"spares", &Setup::spares, 0, 4, "empty nodes that may join later"},
-    {"drive", &Setup::drive, 0, 6, "I/O mode"},
-    {"clients", &Setup::clients, 1, 16, "clients, with one request at a time"},
-    {"keys", &Setup::keys, 1, 16, "keys that the clients use"},
-    {"jitter_seed", &Setup::jitter_seed, 0, kAny,
-     "seed of the election timeouts"},
-    {"jitter", &Setup::jitter, 0, 1, "randomize election timeouts"},
-    {"election_tick", &Setup::election_tick, 2, 1000,
-     "election timeout in ticks"},
-    {"heartbeat_tick", &Setup::heartbeat_tick, 1, 999,
-     "heartbeat interval in ticks"},
-    {"max_skew", &Setup::max_skew, 0, 1000000,
-     "maximum clock skew in ticks; 0 is unlimited"},
-    {"link_capacity", &Setup::link_capacity, 1, 1024,
-     "messages in flight per link; further messages are dropped"},
-    {"pre_vote", &Setup::pre_vote, 0, kMask, "nodes that use pre-vote"},
-    {"check_quorum", &Setup::check_quorum, 0, kMask,
-     "nodes that step down as leader when they lose contact with a quorum"},
-    {"lease_reads", &Setup::lease_reads, 0, 1,
-     "serve reads from the leader's lease"},
-    {"lease_margin", &Setup::lease_margin, 0, 1000,
-     "ticks by which a lease is shorter than the election timeout"},
-    {"step_down_on_removal", &Setup::step_down_on_removal, 0, kMask,
-     "nodes that step down as leader when they are removed"},
-    {"no_proposal_forwarding", &Setup::no_proposal_forwarding, 0, kMask,
-     "nodes that do not forward proposals to the leader"},
-    {"batch_appends", &Setup::batch_appends, 0, kMask,
-     "nodes that batch proposals into one append"},
-    {"merge_acknowledgements", &Setup::merge_acknowledgements, 0, kMask,
-     "nodes that merge consecutive append responses"},
-    {"v1_changes", &Setup::v1_changes, 0, kMask,
-     "nodes that propose simple membership changes in the V1 format"},
-    {"disable_conf_change_validation", &Setup::disable_conf_change_validation,
-     0, kMask, "nodes that accept membership changes without validation"},
-    {"overlapping_changes", &Setup::overlapping_changes, 0, 1,
-     "propose overlapping membership changes even if validation is disabled"},
-    {"reuse_ids", &Setup::reuse_ids, 0, 1,
-     "let nodes lose their disks and removed nodes rejoin under the same id"},
-    {"max_size_per_message", &Setup::max_size_per_message, 0, kAny,
-     "bytes of entries per append; 0 is one entry"},
-    {"max_committed_size", &Setup::max_committed_size, 0, kAny,
-     "bytes of entries being applied at a time; 0 is max_size_per_message"},
-    {"max_uncommitted_size", &Setup::max_uncommitted_size, 0, kAny,
-     "bytes of proposals that a leader has not applied yet; 0 is unlimited"},
-    {"max_inflight", &Setup::max_inflight, 1, 1 << 20,
-     "unacknowledged appends per follower"},
-    {"max_inflight_bytes", &Setup::max_inflight_bytes, 0, kAny,
-     "unacknowledged bytes per follower; 0 is unlimited"},
-    {"unlimited", &Setup::unlimited, 0, kMask,
-     "nodes that keep the defaults of the five size and in-flight limits"},
-    {"threads", &Setup::threads, 0, 1,
-     "model separate threads for writing and applying in the I/O modes async, "
-     "late and disk; drive=node runs the real node"},
-    {"slow_reads", &Setup::slow_reads, 0, 1,
-     "delay reads of snapshots and old entries until later ticks"},
-    {"direct_storage", &Setup::direct_storage, 0, 1,
-     "use the single-threaded DiskStorage in the I/O mode disk without "
-     "threads"},
-    {"sessions_kept", &Setup::sessions_kept, 0, 16,
-     "clients that an extra, bounded session table keeps; 0 is no such table"},
-    {"extended_checks", &Setup::extended_checks, 0, 1,
-     "the liveness phase also calls a follower, and transfers to a node that "
-     "lags"},
-    {"synced_file", &Setup::synced_file, 0, 1,
-     "with drive=disk, logs record how far they were synced"},
-});
 
 std::unexpected<raft::Error> Refuse(std::string why) {
   return raft::Fail(raft::ErrorCode::kBadConfig, std::move(why));
@@ -122,8 +48,8 @@ std::vector<uint64_t> PlainerNumbers(uint64_t number, uint64_t standard,
 std::vector<uint64_t> PlainerValues(const Setup& setup,
                                     const SetupField& field) {
   const uint64_t value = setup.*field.member;
-  if (field.most == kMask) {
-    return PlainerMasks(value, ((uint64_t{1} << setup.total()) - 1) & kMask);
+  if (field.is_per_node) {
+    return PlainerMasks(value, ((uint64_t{1} << setup.total()) - 1) & kAllNodes);
   }
   if (field.member != &Setup::nodes && field.member != &Setup::clients &&
       field.member != &Setup::keys) {
@@ -170,11 +96,9 @@ Setup Setup::Of(uint64_t node) const {
   return own;
 }
 
-std::span<const SetupField> SetupFields() { return kFields; }
-
 ValueNames NamesOf(const SetupField& field) {
   if (field.member == &Setup::drive) return {.choices = kDriveNames};
-  if (field.most == kMask) return {.is_node_set = true, .all_nodes = kMask};
+  if (field.is_per_node) return {.is_node_set = true, .all_nodes = kAllNodes};
   if (field.most == 1) return {.choices = kOffOn};
   return {};
 }
@@ -186,7 +110,7 @@ raft::Result<void> Set(Setup& setup, std::string_view assignment) {
   }
   const std::string_view name = assignment.substr(0, equals);
   const std::string_view text = assignment.substr(equals + 1);
-  for (const SetupField& field : kFields) {
+  for (const SetupField& field : SetupFields()) {
     if (field.name != name) continue;
     const ValueNames names = NamesOf(field);
     std::optional<uint64_t> value = NumberIn(text);
@@ -300,7 +224,7 @@ std::vector<Setup> Plainer(const Setup& setup, const SetupField& field) {
 std::string Describe(const Setup& setup) {
   const Setup standard;
   std::string text;
-  for (const SetupField& field : kFields) {
+  for (const SetupField& field : SetupFields()) {
     if (setup.*field.member == standard.*field.member) continue;
     if (!text.empty()) text += ' ';
     text += fmt::format("{}={}", field.name, setup.*field.member);
@@ -311,7 +235,7 @@ std::string Describe(const Setup& setup) {
 std::string DescribeWithNames(const Setup& setup) {
   const Setup standard;
   std::string text;
-  for (const SetupField& field : kFields) {
+  for (const SetupField& field : SetupFields()) {
     if (setup.*field.member == standard.*field.member) continue;
     text += fmt::format("{}{}={}", text.empty() ? "" : " ", field.name,
                         FormatValue(NamesOf(field), setup.*field.member));
@@ -322,7 +246,7 @@ std::string DescribeWithNames(const Setup& setup) {
 std::string WithValueName(std::string_view assignment) {
   const std::string_view name = assignment.substr(0, assignment.find('='));
   Setup setup;
-  for (const SetupField& field : kFields) {
+  for (const SetupField& field : SetupFields()) {
     if (field.name != name || !Set(setup, assignment)) continue;
     return fmt::format("{}={}", name,
                        FormatValue(NamesOf(field), setup.*field.member));

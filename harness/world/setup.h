@@ -8,7 +8,9 @@
 #include <vector>
 
 #include "harness/world/named_values.h"
+#include "harness/world/option_row.h"
 #include "raft/base/error.h"
+#include "raft/core/config.h"
 
 namespace harness {
 
@@ -91,6 +93,7 @@ struct Setup {
   uint64_t extended_checks = 0;
   // 1: with the drive disk, LogOptions::detects_lost_tail.
   uint64_t synced_file = 0;
+  uint64_t empty_repeated_probes = 0;
 
   uint64_t members() const { return nodes + learners; }
   uint64_t total() const { return nodes + learners + spares; }
@@ -99,17 +102,16 @@ struct Setup {
   friend bool operator==(const Setup&, const Setup&) = default;
 };
 
-// One field of a setup, by name, with its range.
-struct SetupField {
-  std::string_view name;
-  uint64_t Setup::* member;
-  uint64_t least;
-  uint64_t most;
-  std::string_view help;
-};
+// The most skew that runs draw with leases, which must outlast it.
+inline constexpr uint64_t kLeaseSkewMost = 3;
 
-// All fields, in the order of the struct.
+using SetupField = OptionRow<Setup, raft::Config>;
+
+// All fields, in the order of the struct. setup_table.cc has their rows.
 std::span<const SetupField> SetupFields();
+
+// The core's options for node `id`. `setup` is as that node has it.
+raft::Config CoreConfigOf(const Setup& setup, raft::NodeId id);
 
 // The names that `field` accepts besides numbers.
 ValueNames NamesOf(const SetupField& field);

@@ -98,16 +98,11 @@ class ValueBackend final : public Backend {
     return world;
   }
   NoEffect IneffectiveSettings(const Cluster& cluster) const override {
-    const Setup& setup = cluster.setup;
-    const auto drive = static_cast<Drive>(setup.drive);
     NoEffect found;
-    if (setup.threads != 0 && drive < Drive::kAsync)
-      found["threads"] = "it needs drive=async, late or disk";
-    if (setup.synced_file != 0 && drive != Drive::kDisk)
-      found["synced_file"] = "it needs drive=disk";
-    if (setup.direct_storage != 0 &&
-        (drive != Drive::kDisk || setup.threads != 0))
-      found["direct_storage"] = "it needs drive=disk and threads=0";
+    for (const SetupField& field : SetupFields()) {
+      if (cluster.setup.*field.member != 0 && !field.has_effect(cluster.setup))
+        found.emplace(field.name, fmt::format("it needs {}", field.needs));
+    }
     return found;
   }
 
@@ -125,6 +120,19 @@ class ValueBackend final : public Backend {
 };
 
 }  // namespace
+
+Option Option::Of(const OptionSpec& row) {
+  Option option = {.name = std::string(row.name),
+                   .values = {},
+                   .help = std::string(row.help),
+                   .number_min = row.least,
+                   .number_max = row.most,
+                   .standard = row.standard ? row.TextOf(*row.standard) : "",
+                   .library_field = std::string(row.library_field)};
+  for (const OptionValue& value : row.values)
+    option.values.push_back({value.Text()});
+  return option;
+}
 
 bool Option::Lists(std::string_view text) const {
   return std::ranges::count(values, text, &Value::text) != 0;
@@ -234,10 +242,7 @@ Cluster DrawSmallCluster(const Backend& backend, const SubjectSettings& base,
                assignment != "max_skew=0";
       });
   for (const Option& option : backend.info().options) {
-    // An option that is wholly left to the backend takes no draw, so adding one
-    // does not change the meaning of stored fuzz inputs.
-    const size_t choices = option.values.size() - option.undrawn;
-    const uint64_t drawn = choices == 0 ? 0 : random.Below(choices);
+    const uint64_t drawn = random.Below(option.values.size());
     // A lease is unsafe by design if clocks drift without a bound.
     const bool unsafe = option.name == "lease_reads" && !bounded_skew;
     cluster.settings.options.emplace_back(

@@ -171,7 +171,7 @@ using OpenBackend = std::function<raft::Result<std::shared_ptr<Backend>>()>;
 // Runs this library's RawNode by value.
 std::shared_ptr<Backend> OpenCore();
 
-// Draws the settings that every Raft has, and each option on its own.
+// Draws the settings that every Raft has, and each of a subject's options.
 Cluster DrawSmallCluster(const Backend& backend, const SubjectSettings& base,
                          std::span<const std::string> pinned, Random& random);
 

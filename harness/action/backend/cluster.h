@@ -20,14 +20,14 @@ struct Option {
   };
   std::string name;
   std::vector<Value> values;  // The plainest first; at least one.
-  // DrawSmallCluster leaves out so many of the last values.
-  size_t undrawn = 0;
-  std::string help = {};  // For the manual.
+  std::string help = {};      // For the manual.
   // Unless the second is 0, it also takes any number in this range.
   uint64_t number_min = 0;
   uint64_t number_max = 0;
   std::string standard = {};  // The default of the code under test, if any.
+  std::string library_field = {};
 
+  static Option Of(const OptionSpec& row);
   bool Lists(std::string_view text) const;
   bool Takes(std::string_view text) const;
   friend bool operator==(const Option&, const Option&) = default;

@@ -12,20 +12,17 @@
 
 namespace harness {
 
-// Draws a setup that the fault atlas covers: whatever happens in it, a
-// violation is a bug. 1 to 5 voters, learners, spares, all drives, features
-// on for all nodes, for none, or mixed, and now and then tight limits.
-Setup DrawSetup(Random& random);
-
-// With fewer options and disks. Stored fuzz inputs of the node and the golden
-// fingerprints depend on each of its draws.
-Setup DrawPlainSetup(Random& random);
-
-// The same with fields that somebody chose, as `name=value`. What was drawn
-// gives way to them where it does not go with them. kBadConfig if they do not
-// go together.
-raft::Result<Setup> DrawSetup(Random& random,
+// Draws each field from its row, except those that `chosen` sets as
+// `name=value`. What was drawn gives way to them, so that the setup is inside
+// the fault model unless they leave it. kBadConfig if they contradict each other.
+raft::Result<Setup> DrawSetup(uint64_t seed,
                               std::span<const std::string> chosen);
+
+inline raft::Result<Setup> DrawSetup(Random& random,
+                                     std::span<const std::string> chosen) {
+  return DrawSetup(random.Next(), chosen);
+}
+inline Setup DrawSetup(Random& random) { return *DrawSetup(random, {}); }
 
 // The option of the kSettle after the last step of the run with this seed: all
 // is healed, only as many nodes as are needed come back, or faults last, a

@@ -48,6 +48,35 @@ TEST(DrawSetup, DrawsEveryDriveAndFilesInThreeRunsOfTen) {
   EXPECT_NEAR(runs[static_cast<size_t>(Drive::kDisk)], 480, 60);
 }
 
+TEST(DrawSetup, SomeRunsHaveTheDefaultConfig) {
+  const raft::Config standard;
+  int found = 0;
+  for (uint64_t seed = 1; seed <= 1600; ++seed) {
+    const harness::Setup setup = DrawSetup(seed, {}).value();
+    const raft::Config config = CoreConfigOf(setup.Of(1), 1);
+    found += config.empty_repeated_probes == standard.empty_repeated_probes &&
+             config.heartbeat_tick == standard.heartbeat_tick &&
+             config.max_inflight_messages == standard.max_inflight_messages &&
+             config.max_size_per_message == standard.max_size_per_message &&
+             config.read_only_option == standard.read_only_option &&
+             config.pre_vote && config.check_quorum && config.batch_appends;
+  }
+  EXPECT_NEAR(found, 83, 30);
+}
+
+TEST(DrawSetup, EachFieldOfTheLibraryVariesInsideTheFaultModel) {
+  for (const SetupField& field : SetupFields()) {
+    bool varies = false;
+    for (uint64_t seed = 1; seed <= 200 && !varies; ++seed) {
+      varies = DrawSetup(seed, {}).value().*field.member !=
+               DrawSetup(0, {}).value().*field.member;
+    }
+    harness::Setup other = {.nodes = 3, .disable_conf_change_validation = 1};
+    other.*field.member ^= 1;
+    EXPECT_TRUE(varies || !InsideAtlas(other)) << field.name;
+  }
+}
+
 TEST(DrawSetup, WhatWasDrawnGivesWayToWhatWasChosen) {
   for (const Chosen& chosen :
        std::vector<Chosen>{{"check_quorum=0"},

@@ -26,4 +26,12 @@ void UpgradeNodeOptions(
   options.emplace_back("old_changes", by_bytes ? "1" : "0");
 }
 
+void MoveOptionsToSetup(
+    std::vector<std::pair<std::string, std::string>>& options, Setup& setup) {
+  std::erase_if(options, [&](const auto& option) {
+    return option.first == "empty_repeated_probes" &&
+           Set(setup, option.first + "=" + option.second);
+  });
+}
+
 }  // namespace harness

@@ -6,6 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "harness/world/setup.h"
+
 namespace harness {
 
 // That of release 0.8.0.
@@ -16,5 +18,9 @@ inline constexpr uint32_t kLastVersionWithOlderNodeOptions = 23;
 void UpgradeNodeOptions(
     std::vector<std::pair<std::string, std::string>>& options,
     bool reconfigures = false);
+
+// Up to release 0.9.0, only the node had some of today's fields of a Setup.
+void MoveOptionsToSetup(
+    std::vector<std::pair<std::string, std::string>>& options, Setup& setup);
 
 }  // namespace harness

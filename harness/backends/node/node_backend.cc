@@ -1,7 +1,6 @@
 #include "harness/backends/node/node_backend.h"
 
 #include <algorithm>
-#include <array>
 #include <span>
 #include <string>
 #include <string_view>
@@ -10,6 +9,7 @@
 
 #include "harness/action/backend/backend.h"
 #include "harness/action/backend/draw_setup.h"
+#include "harness/action/backend/seeded_cluster.h"
 #include "harness/action/check_properties.h"
 #include "harness/backends/node/calls_only/sequences.h"
 #include "harness/backends/node/cluster_host.h"
@@ -27,15 +27,13 @@ namespace {
 
 constexpr std::string_view kWorkloadOption = "workload";
 
-// The settings that only the core's backend has.
-constexpr auto kCoreOnly = std::to_array<uint64_t Setup::*>(
-    {&Setup::threads, &Setup::v1_changes, &Setup::reuse_ids, &Setup::slow_reads,
-     &Setup::direct_storage, &Setup::sessions_kept, &Setup::synced_file,
-     &Setup::disable_conf_change_validation});
-
 // The `key` of a client's action selects one of so many draws.
 constexpr uint64_t kVariants = 16;
 constexpr uint64_t kOnDiskOneIn = 4;  // Of the runs.
+
+bool IsOfTheNode(const SetupField& field) {
+  return (field.backends & runs::kNode) != 0;
+}
 
 // The assignments to settings of a Setup, other than `drive`.
 std::vector<std::string> ChosenSettings(std::span<const std::string> pinned) {
@@ -57,7 +55,9 @@ Setup ForTheNode(Setup setup) {
   setup.drive = static_cast<uint64_t>(Drive::kNode);
   setup.spares =
       std::min(setup.spares, 2 - std::min<uint64_t>(setup.learners, 2));
-  for (const auto field : kCoreOnly) setup.*field = 0;
+  for (const SetupField& field : SetupFields()) {
+    if (!IsOfTheNode(field)) setup.*field.member = 0;
+  }
   setup.keys = kVariants;
   return setup;
 }
@@ -77,7 +77,7 @@ class NodeBackend final : public Backend {
     return CapabilitiesOf({Setup(), settings});
   }
   bool Takes(const SetupField& field) const override {
-    return std::ranges::count(kCoreOnly, field.member) == 0;
+    return IsOfTheNode(field);
   }
   Cluster DefaultCluster() const override { return DefaultNodeCluster(); }
 
@@ -101,15 +101,15 @@ class NodeBackend final : public Backend {
   raft::Result<void> Check(const Cluster& cluster) const override {
     const Setup& setup = cluster.setup;
     const SubjectSettings& settings = cluster.settings;
-    if (setup.drive != static_cast<uint64_t>(Drive::kNode) ||
-        std::ranges::any_of(kCoreOnly,
-                            [&](auto field) { return setup.*field != 0; })) {
+    if (setup.drive != static_cast<uint64_t>(Drive::kNode)) {
+      return raft::Fail(raft::ErrorCode::kBadConfig,
+                        "raft::Node runs only with drive=node");
+    }
+    for (const SetupField& field : SetupFields()) {
+      if (IsOfTheNode(field) || setup.*field.member == 0) continue;
       return raft::Fail(
           raft::ErrorCode::kBadConfig,
-          "raft::Node runs only with drive=node, and without threads, "
-          "v1_changes, reuse_ids, slow_reads, direct_storage, sessions_kept, "
-          "synced_file and "
-          "disable_conf_change_validation");
+          "raft::Node runs only without " + std::string(field.name));
     }
     if (settings.black_box || !settings.without.empty() ||
         !settings.with.empty()) {
@@ -126,25 +126,21 @@ class NodeBackend final : public Backend {
                                    Random& random) const override {
     if (base.calls_only) return CallsCluster(base, random.Next());
     const std::vector<std::string> chosen = ChosenSettings(pinned);
-    Cluster cluster = DrawSmallCluster(*this, base, chosen, random);
+    const uint64_t seed = random.Next();
     // The caller reports an invalid assignment when it applies it.
-    Setup& setup = cluster.setup;
-    setup = ForTheNode(DrawSetup(random, chosen).value_or(setup));
-    // A generator of its own leaves the run's other draws as they are.
-    Random seeds = random;
-    Setup standard = setup;
-    if (CombineOptions(Random(seeds.Next()), cluster)) {
-      standard = WithRecommendedConfig(setup);
-    } else if (setup.max_skew == 1) {
-      standard.lease_margin = 0;  // The node raises it.
+    Cluster cluster = {ForTheNode(DrawSetup(seed, chosen).value_or(Setup())),
+                       base};
+    if (cluster.setup.max_skew == 1 && !kDefaults.IsDrawn(seed))
+      cluster.setup.lease_margin = 0;  // The node raises it.
+    ScaleSetup(sizes, chosen, cluster.setup);
+    auto& options = cluster.settings.options;
+    for (const SettingsRow& row : SettingsRows()) {
+      const uint64_t value = row.Draw(seed, runs::kNode);
+      options.emplace_back(row.name,
+                           row.TextOf(Scaled(value, row.scale, sizes)));
     }
-    for (const std::string& one : chosen) (void)harness::Set(standard, one);
-    if (ValidateForSubject(standard) && InsideAtlas(standard)) setup = standard;
-    if (workloads_.size() > 1 && info().options.back().undrawn > 0 &&
-        Random(seeds.Next()).Below(kOnDiskOneIn) == 0) {
-      cluster.settings.options.back().second = workloads_.back().name;
-    }
-    ScaleLimits(sizes, chosen, cluster);
+    if (workloads_.size() > 1)
+      options.emplace_back(kWorkloadOption, DrawWorkload(seed).name);
     return cluster;
   }
 
@@ -218,6 +214,14 @@ class NodeBackend final : public Backend {
   }
 
  private:
+  const Workload& DrawWorkload(uint64_t seed) const {
+    Random random = KeyedRandom(seed, kWorkloadOption);
+    const size_t on_disk = workloads_.back().open != nullptr ? 1 : 0;
+    if (on_disk != 0 && random.Below(kOnDiskOneIn) == 0)
+      return workloads_.back();
+    return workloads_[random.Below(workloads_.size() - on_disk)];
+  }
+
   // A user's state machine needs its restarts, and so do small limits in bytes.
   const Workload& WorkloadOf(const Cluster& cluster) const {
     size_t chosen = 0;
@@ -242,8 +246,9 @@ class NodeBackend final : public Backend {
 
 raft::Result<std::shared_ptr<Backend>> OpenNodeBackend(
     std::vector<Workload> workloads, uint64_t* undecided) {
-  Backend::Info info = {.name = "raft::Node with " + workloads.front().name,
-                        .options = SettingsOptions()};
+  Backend::Info info = {.name = "raft::Node with " + workloads.front().name};
+  for (const SettingsRow& row : SettingsRows())
+    info.options.push_back(Option::Of(row));
   Option names = {
       .name = std::string(kWorkloadOption),
       .values = {},
@@ -271,16 +276,14 @@ raft::Result<std::shared_ptr<Backend>> OpenNodeBackend(
       return std::unexpected(valid.error());
     names.values.push_back({.text = workload.name});
   }
-  // Stored fuzz inputs choose only among the workloads in memory.
-  names.undrawn = workloads.back().open != nullptr ? 1 : 0;
   if (workloads.size() > 1) info.options.push_back(std::move(names));
   return std::make_shared<NodeBackend>(std::move(info), std::move(workloads),
                                        undecided);
 }
 
-Cluster DrawUncombinedCluster(const Backend& backend, Random& random) {
-  Cluster cluster = DrawSmallCluster(backend, {}, {}, random);
-  cluster.setup = ForTheNode(DrawPlainSetup(random));
+Cluster SeededNodeCluster(const Backend& backend, Random& random) {
+  Cluster cluster = SeededCluster(backend.info().options, random);
+  cluster.setup = ForTheNode(cluster.setup);
   return cluster;
 }
 

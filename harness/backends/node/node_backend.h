@@ -11,9 +11,9 @@
 
 namespace harness::node_sim {
 
-// Draws a cluster with independent options. Stored fuzz inputs that begin with
-// a seed rely on this draw. `backend` is from OpenNodeBackend.
-Cluster DrawUncombinedCluster(const Backend& backend, Random& random);
+// The cluster of a stored fuzz input that begins with a seed. `backend` is from
+// OpenNodeBackend.
+Cluster SeededNodeCluster(const Backend& backend, Random& random);
 
 // Each run uses one of `workloads`; with several, the option `workload` names
 // it. kBadConfig if one of them lacks a required function. `undecided`, if not

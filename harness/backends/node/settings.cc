@@ -4,32 +4,41 @@
 #include <string>
 
 #include "harness/backends/node/node_disk.h"
-#include "harness/world/driven_member.h"
 #include "harness/world/random.h"
 #include "raft/base/payload.h"
 
 namespace harness::node_sim {
 
-Setup WithRecommendedConfig(Setup setup) {
-  const raft::Config config = raft::Config::Recommended(1);
-  const auto mask = [](bool on) -> uint64_t { return on ? 511 : 0; };
-  setup.election_tick = config.election_tick;
-  setup.heartbeat_tick = config.heartbeat_tick;
-  setup.pre_vote = mask(config.pre_vote);
-  setup.check_quorum = mask(config.check_quorum);
-  setup.step_down_on_removal = mask(config.step_down_on_removal);
-  setup.no_proposal_forwarding = mask(config.disable_proposal_forwarding);
-  setup.batch_appends = mask(config.batch_appends);
-  setup.merge_acknowledgements = mask(config.merge_acknowledgements);
-  setup.max_size_per_message = config.max_size_per_message;
-  setup.max_committed_size = config.max_committed_size_per_ready;
-  setup.max_uncommitted_size = config.max_uncommitted_entries_size;
-  setup.max_inflight = config.max_inflight_messages;
-  setup.max_inflight_bytes = config.max_inflight_bytes;
-  setup.unlimited = 0;
-  setup.lease_margin = config.lease_margin;
-  if (setup.lease_reads != 0) setup.max_skew = 1;
-  return setup;
+namespace {
+
+LibraryOptions LibraryOptionsOf(const Settings& settings) {
+  LibraryOptions options;
+  for (const SettingsRow& row : SettingsRows()) {
+    if (row.set != nullptr) row.set(options, settings.*row.member);
+  }
+  return options;
+}
+
+}  // namespace
+
+Settings SettingsOf(const Cluster& cluster) {
+  Settings settings = {.setup = cluster.setup};
+  ReadOptions(SettingsRows(), cluster.settings.options, settings);
+  if (settings.old_changes != 0) {
+    settings.identity = static_cast<uint64_t>(raft::IdentityMode::kOff);
+    settings.digests = 0;
+  }
+  return settings;
+}
+
+Cluster DefaultNodeCluster() {
+  Cluster cluster = {{.drive = static_cast<uint64_t>(Drive::kNode),
+                      .empty_repeated_probes = 1}};
+  for (const SettingsRow& row : SettingsRows()) {
+    if (!row.standard) continue;
+    cluster.settings.options.emplace_back(row.name, row.TextOf(*row.standard));
+  }
+  return cluster;
 }
 
 Capabilities CapabilitiesOf(const Cluster& cluster) {
@@ -75,7 +84,8 @@ invariants::Mechanisms MechanismsOf(const Settings& settings,
   if (settings.old_changes == 0) mechanisms |= has::kReceipts;
   if (settings.ChecksChanges()) mechanisms |= has::kChangeChecks;
   if (settings.delivers_at_most_once == 0) mechanisms |= has::kDuplicates;
-  if (settings.empty_repeated_probes != 0) mechanisms |= has::kEmptyProbes;
+  if (settings.setup.empty_repeated_probes != 0)
+    mechanisms |= has::kEmptyProbes;
   if (settings.clock_start != 0) mechanisms |= has::kLateClock;
   if (settings.snapshot_bytes_max < raft::kSnapshotDataBytesMax) {
     mechanisms |= has::kSnapshotLimit;
@@ -132,7 +142,7 @@ std::optional<Settings> WithRaisedLimits(Settings settings) {
 }
 
 raft::NodeOptions NodeOptionsOf(const Settings& settings, raft::NodeId id) {
-  raft::NodeOptions options;
+  raft::NodeOptions options = LibraryOptionsOf(settings);
   options.config = CoreConfigOf(settings.setup.Of(id), id);
   if (id <= settings.setup.members()) {
     for (raft::NodeId peer = 1; peer <= settings.setup.nodes; ++peer) {
@@ -140,46 +150,14 @@ raft::NodeOptions NodeOptionsOf(const Settings& settings, raft::NodeId id) {
           {.id = peer, .context = raft::Payload(std::to_string(peer))});
     }
   }
-  options.tick =
-      settings.manual_ticks != 0 ? std::chrono::milliseconds(0) : kTickLength;
-  options.identity = static_cast<raft::IdentityMode>(settings.identity);
-  options.batch_delay_max = std::chrono::milliseconds(settings.batch_delay);
-  options.delivers_at_most_once = settings.delivers_at_most_once != 0;
-  options.calls_max = settings.calls_max;
-  options.messages_max = settings.messages_max;
-  options.batches_max = settings.batches_max;
-  options.snapshot_every = settings.snapshot_every;
-  options.snapshot_log_bytes_min = settings.snapshot_log_bytes_min;
-  options.config.empty_repeated_probes = settings.empty_repeated_probes != 0;
-  options.command_bytes_max = settings.command_bytes_max;
-  options.message_bytes_max = settings.message_bytes_max;
-  options.snapshot_bytes_max = settings.snapshot_bytes_max;
-  options.log_kept_bytes = settings.log_kept_bytes;
-  options.log_kept_bytes_max = settings.log_kept_bytes_max;
-  options.log_kept = settings.log_kept;
-  options.log_kept_max = settings.log_kept_max;
-  options.yields_when_sick = settings.yields_when_sick != 0;
-  options.result_bytes_max = settings.result_bytes_max;
-  options.term_bound_step = settings.term_bound_step;
-  options.old_changes = settings.old_changes != 0;
-  if (settings.admit == 0) options.admit = nullptr;
   return options;
 }
 
 raft::durable::DiskOptions DiskOptionsOf(const Settings& settings) {
-  raft::durable::DiskOptions options;
+  raft::durable::DiskOptions options = LibraryOptionsOf(settings);
   options.log_directory = kLogDirectory;
   options.snapshot_directory = kSnapshotDirectory;
-  options.snapshots_kept = settings.snapshots_kept;
-  options.cache_bytes = settings.cache_bytes;
-  options.page_bytes = std::min(options.page_bytes, settings.cache_bytes);
-  options.log.preallocate = settings.preallocate != 0 &&
-                            settings.segment_bytes < options.log.segment_bytes;
-  options.log.segment_bytes = settings.segment_bytes;
-  options.log.open_segments_max = settings.open_segments_max;
-  options.log.detects_lost_tail = settings.detects_lost_tail != 0;
-  options.reserve_bytes = settings.reserve_bytes;
-  options.snapshot_chunk_bytes = settings.snapshot_chunk_bytes;
+  options.page_bytes = std::min(options.page_bytes, options.cache_bytes);
   return options;
 }
 

@@ -8,7 +8,7 @@
 
 #include "harness/action/backend/backend.h"
 #include "harness/backends/node/workload.h"
-#include "harness/world/random.h"
+#include "harness/world/option_row.h"
 #include "harness/world/setup.h"
 #include "invariants/goal_needs.h"
 #include "raft/cluster/node/node_options.h"
@@ -24,8 +24,7 @@ inline constexpr uint64_t kWholeSnapshots = uint64_t{4} << 20U;
 // The `result_bytes_max` that no run reaches.
 inline constexpr uint64_t kAnyResults = uint64_t{16} << 20U;
 
-// settings_help.cc describes each option. Most have the name of the field of
-// NodeOptions or DiskOptions that they set.
+// settings_table.cc has the row of each option.
 struct Settings {
   Setup setup;
   uint64_t identity = 0;  // A raft::IdentityMode.
@@ -55,7 +54,6 @@ struct Settings {
   uint64_t admit = 0;
   uint64_t old_changes = 0;
   uint64_t equal_bytes = 0;
-  uint64_t empty_repeated_probes = 0;
   uint64_t clock_start = 0;  // In milliseconds.
   uint64_t command_bytes_max = 0;
   uint64_t message_bytes_max = 0;
@@ -91,14 +89,10 @@ struct Settings {
   bool ChecksChanges() const { return waived_checks != 3; }
 };
 
-// Returns all options with the values that a run may draw.
-std::vector<Option> SettingsOptions();
-// Draws the options that DrawSmallCluster leaves out. In some runs, changes
-// others so that a mechanism which needs several of them is in use. Returns
-// true if it has set all options of the library to their defaults instead.
-bool CombineOptions(Random random, Cluster& cluster);
-// Returns `setup` with the values of Config::Recommended.
-Setup WithRecommendedConfig(Setup setup);
+struct LibraryOptions : raft::NodeOptions, raft::durable::DiskOptions {};
+using SettingsRow = OptionRow<Settings, LibraryOptions>;
+const std::vector<SettingsRow>& SettingsRows();
+
 // An option that `cluster` does not set has its first value. `old_changes`
 // turns the ids and the digests off, as it does in the library.
 Settings SettingsOf(const Cluster& cluster);

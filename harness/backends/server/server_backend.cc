@@ -123,9 +123,7 @@ class ServerBackend final : public Backend {
   }
 
   bool Takes(const SetupField& field) const override {
-    constexpr std::array kTaken = {&Setup::nodes, &Setup::spares, &Setup::drive,
-                                   &Setup::jitter_seed};
-    return std::ranges::count(kTaken, field.member) != 0;
+    return (field.backends & runs::kServers) != 0;
   }
 
   Cluster DefaultCluster() const override {
@@ -192,7 +190,7 @@ class ServerBackend final : public Backend {
                                    std::span<const std::string> pinned,
                                    Random& random) const override {
     Cluster cluster = {DefaultCluster().setup, base};
-    server_sim::DrawCluster(pinned, random, cluster);
+    server_sim::DrawCluster(pinned, random.Next(), cluster);
     return cluster;
   }
 };

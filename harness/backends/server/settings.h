@@ -8,7 +8,7 @@
 
 #include "harness/action/backend/cluster.h"
 #include "harness/backends/server/os/event_queue.h"
-#include "harness/world/random.h"
+#include "harness/world/option_row.h"
 
 namespace harness::server_sim {
 
@@ -113,13 +113,16 @@ struct Settings {
   uint64_t write_rate() const { return link_rate() * write_percent / 100; }
 };
 
+using SettingsRow = OptionRow<Settings>;
+const std::vector<SettingsRow>& SettingsRows();
+
 std::vector<Option> ServerOptions();
 // A missing option has its first value. In a soak test, small limits replace
 // the shipped ones.
 Settings SettingsOf(const Cluster& cluster);
 // Draws the phase, unless `pinned` has it, and then the members and the options
 // of that phase.
-void DrawCluster(std::span<const std::string> pinned, Random& random,
+void DrawCluster(std::span<const std::string> pinned, uint64_t seed,
                  Cluster& cluster);
 // The `name=value` of each option that is outside the load phase's premise.
 std::vector<std::string> OutsidePremise(const Settings& settings);

@@ -18,10 +18,6 @@ namespace {
 using invariants::Invariant;
 using invariants::Level;
 
-constexpr auto kSettingNames = std::to_array<std::string_view>(
-    {"nodes", "spares", "drive", "clients", "keys", "jitter_seed",
-     "election_tick", "heartbeat_tick", "max_skew", "link_capacity"});
-
 // The protocol invariants that need only roles, terms and labels.
 constexpr auto kWithoutLog = std::to_array<std::string_view>(
     {"election_safety", "one_vote_per_term", "term_never_retreats"});
@@ -63,7 +59,7 @@ raft::Result<void> CheckNames(const Hello& hello,
 
 raft::Result<void> CheckSetup(const Hello& hello, const Setup& setup) {
   for (const SetupField& field : SetupFields()) {
-    if (Lists(kSettingNames, field.name)) {
+    if (AppliesToSubject(field)) {
       if (std::ranges::count(hello.options, field.name, &Option::name) == 0)
         continue;
       return BadConfig(fmt::format(
@@ -143,7 +139,7 @@ bool Rules::Wants(std::string_view invariant) const {
 }
 
 bool AppliesToSubject(const SetupField& field) {
-  return Lists(kSettingNames, field.name);
+  return (field.backends & runs::kSubject) != 0;
 }
 
 raft::Result<void> CheckCluster(const Hello& hello, const Cluster& cluster) {

@@ -2,8 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -217,11 +219,40 @@ TEST(NodeBackend, TheOptionsOfChunkedTransfersAreOftenDrawnTogether) {
     Random copy = random;
     const auto cluster = backend->Draw({}, {}, random);
     if (transfers(cluster.value())) ++combined;
-    if (transfers(DrawUncombinedCluster(*backend, copy))) ++independent;
-    ASSERT_EQ(random.Next(), copy.Next());
+    if (transfers(SeededNodeCluster(*backend, copy))) ++independent;
   }
   EXPECT_GT(combined, 150);
   EXPECT_LT(independent, 50);
+}
+
+TEST(NodeBackend, ASeedInAFuzzInputSelectsTheClusterOfRelease090) {
+  Random random(7);
+  const Settings drawn = SettingsOf(SeededNodeCluster(*OpenService(), random));
+  EXPECT_EQ(drawn.snapshot_every, 8U);
+  EXPECT_EQ(drawn.segment_bytes, 700U);
+  EXPECT_EQ(drawn.admit, 1U);
+  EXPECT_EQ(drawn.short_write_bytes, 7U);
+  EXPECT_EQ(drawn.setup.jitter_seed, 3882525348760934407U);
+}
+
+TEST(NodeBackend, RunsDrawEveryValueAndSomeHaveAllDefaults) {
+  const auto backend = OpenService();
+  std::set<std::pair<std::string, std::string>> drawn;
+  int with_defaults = 0;
+  for (uint64_t seed = 0; seed < 1600; ++seed) {
+    Random random(seed);
+    const auto options = backend->Draw({}, {}, random).value().settings.options;
+    drawn.insert(options.begin(), options.end());
+    with_defaults += static_cast<int>(std::ranges::all_of(
+        backend->DefaultCluster().settings.options, [&](const auto& one) {
+          return std::ranges::count(options, one) != 0;
+        }));
+  }
+  EXPECT_NEAR(with_defaults, 100, 30);
+  for (const Option& option : backend->info().options) {
+    for (const Option::Value& value : option.values)
+      EXPECT_TRUE(drawn.contains({option.name, value.text})) << option.name;
+  }
 }
 
 TEST(NodeBackend, ImpostorsAreDetected) {

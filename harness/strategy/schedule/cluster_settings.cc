@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <memory>
 #include <system_error>
@@ -13,29 +12,10 @@ namespace {
 
 constexpr uint64_t kRedrawOneIn = 8;
 
-// DrawSetup draws `field` depending on `leader`, or the other way round.
-struct Dependency {
-  uint64_t Setup::* field;
-  uint64_t Setup::* leader;
-};
-
-constexpr auto kDependencies = std::to_array<Dependency>({
-    {&Setup::spares, &Setup::learners},
-    {&Setup::threads, &Setup::drive},
-    {&Setup::direct_storage, &Setup::drive},
-    {&Setup::synced_file, &Setup::drive},
-    {&Setup::election_tick, &Setup::lease_reads},
-    {&Setup::heartbeat_tick, &Setup::lease_reads},
-    {&Setup::max_skew, &Setup::lease_reads},
-    {&Setup::check_quorum, &Setup::lease_reads},
-    {&Setup::lease_margin, &Setup::lease_reads},
-    {&Setup::max_inflight_bytes, &Setup::max_size_per_message},
-});
-
 void Inherit(uint64_t Setup::* field, const Setup& parent, Setup& child) {
   child.*field = parent.*field;
-  for (const Dependency& one : kDependencies) {
-    if (one.leader == field) child.*one.field = parent.*one.field;
+  for (const SetupField& one : SetupFields()) {
+    if (one.leader == field) child.*one.member = parent.*one.member;
   }
 }
 
@@ -62,9 +42,8 @@ raft::Result<void> SetWord(ClusterSettings& cluster, std::string_view word) {
 ClusterSettings Vary(const ClusterSettings& parent, ClusterSettings fresh,
                      Random& random) {
   for (const SetupField& field : SetupFields()) {
-    const bool follows =
-        std::ranges::count(kDependencies, field.member, &Dependency::field) > 0;
-    if (follows || field.member == &Setup::jitter_seed) continue;
+    if (field.leader != nullptr || field.member == &Setup::jitter_seed)
+      continue;
     if (random.Below(kRedrawOneIn) == 0) continue;
     Inherit(field.member, parent.setup, fresh.setup);
   }

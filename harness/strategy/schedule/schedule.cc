@@ -128,6 +128,7 @@ raft::Result<Schedule> ParseSchedule(std::string_view text) {
     return raft::Fail(raft::ErrorCode::kBadConfig, "options need drive=node");
   }
   if (schedule.cluster.is_node()) UpgradeNodeOptions(schedule.cluster.options);
+  MoveOptionsToSetup(schedule.cluster.options, schedule.cluster.setup);
   if (schedule.Steps() > kScheduleStepsMax) {
     return raft::Fail(
         raft::ErrorCode::kBadConfig,

@@ -70,6 +70,17 @@ TEST(Drawing, EachSizeFrom1IsDrawnAndOnlyFaultsHaveUnder3) {
   EXPECT_EQ(DrawRuns(100, {"nodes=1"}).size(), 100U);
 }
 
+TEST(Drawing, SomeRunsHaveOnlyShippedValues) {
+  const auto is_shipped = [](const DrawnRun& run) {
+    const Settings settings = SettingsOf(run.cluster);
+    return std::ranges::all_of(SettingsRows(), [&](const SettingsRow& row) {
+      return !row.standard || settings.*row.member == *row.standard;
+    });
+  };
+  EXPECT_GT(std::ranges::count_if(DrawRuns(400, {"phase=faults"}), is_shipped),
+            10);
+}
+
 TEST(Drawing, EachTwoValuesOfOptionsMeet) {
   const std::vector<DrawnRun> runs = DrawRuns(2000, {"phase=faults"});
   using Value = std::pair<std::string, std::string>;
