@@ -157,7 +157,6 @@ raft::durable::DiskOptions DiskOptionsOf(const Settings& settings) {
   raft::durable::DiskOptions options = LibraryOptionsOf(settings);
   options.log_directory = kLogDirectory;
   options.snapshot_directory = kSnapshotDirectory;
-  options.page_bytes = std::min(options.page_bytes, options.cache_bytes);
   return options;
 }
 

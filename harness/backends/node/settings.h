@@ -46,6 +46,7 @@ struct Settings {
   uint64_t segment_bytes = 0;
   uint64_t preallocate = 0;
   uint64_t cache_bytes = 0;
+  uint64_t page_bytes = 0;
   uint64_t reserve_bytes = 0;
   uint64_t snapshot_chunk_bytes = 0;
   uint64_t unequal_timeouts = 0;

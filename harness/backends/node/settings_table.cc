@@ -95,6 +95,17 @@ std::vector<SettingsRow> MakeRows() {
           "The bytes of the newest entries that stay in memory.")
           .ScalesWith(Scale::kCommands)
           .Sets(LIBRARY_FIELD(DiskOptions::cache_bytes)),
+      Row("page_bytes", &S::page_bytes, {{0, 7, "cache"}, 1},
+          "The bytes of older entries that are read at once. `cache`: the "
+          "default, up to `cache_bytes`.")
+          .Default(0)
+          .Sets("DiskOptions::page_bytes",
+                [](LibraryOptions& options, uint64_t bytes) {
+                  options.page_bytes =
+                      bytes != 0
+                          ? bytes
+                          : std::min(options.page_bytes, options.cache_bytes);
+                }),
       Row("reserve_bytes", &S::reserve_bytes, {0, 1024},
           "The space that is reserved for log writes on a full disk.")
           .With(kRefusalsForSpace, {1024})
