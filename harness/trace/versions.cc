@@ -2,7 +2,7 @@
 
 namespace harness {
 
-const uint32_t kFingerprintVersion = 28;
+const uint32_t kFingerprintVersion = 29;
 const uint32_t kOldestComparableVersion = 28;
 const uint32_t kOldestComparableNodeVersion = 28;
 const uint32_t kOldestComparableSubjectVersion = 4;
