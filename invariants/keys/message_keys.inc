@@ -34,9 +34,6 @@
 // harness/backends/node/process.cc
 {"process-1", "the workers of node {} never become idle"},
 
-// harness/backends/node/settings_help.cc
-{"settings_help-1", "the option {} has no description"},
-
 // harness/backends/node/sim_executor.cc
 {"sim_executor-1", "the simulator has no action for another worker named '{}'"},
 {"sim_executor-2", "the simulator supports one timer per node"},
@@ -1191,3 +1188,4 @@
 // Retired keys, which are never reused
 {"mutate-1", ""},
 {"paths-4", ""},
+{"settings_help-1", ""},
