@@ -66,7 +66,9 @@ def converted(old: Record, files: list[str], stored: dict[str, Record]) -> Recor
                      for one in (samples[0], samples[-1]))
     options = [one for one in settings.settings_in(shlex.split(latest["command"])) if not one.startswith("--vary")]
     origin = falls.origin(
-        latest["engine"], options, rows[-1][1].get("took", 0) if rows else 0, inside=old["inside_atlas"],
+        latest["engine"], options, rows[-1][1].get("took", 0) if rows else 0,
+        # A model's jitter=off made each of its violations count as outside.
+        inside=old["inside_atlas"] or (latest["engine"] == "explore" and not options),
         signed=SIGNED in latest["version"] or not files, time=latest["time"])
     former = dict.fromkeys(old.get("former") or [old["signature"]], 0)
     former[min(former)] = sum(row["times"] for _, row in rows)

@@ -10,6 +10,7 @@
 #include "harness/explore/start/start.h"
 #include "harness/explore/state_set.h"
 #include "harness/flags/terminal.h"
+#include "harness/trace/fault_model.h"
 
 namespace harness::explore_report {
 namespace {
@@ -135,12 +136,10 @@ void ShowReport(const Model& model, const Exploration& found) {
   }
 }
 
-// A model file has jitter=off, which matters only for a liveness violation.
 Setup SetupForFaultModel(const Model& model, const Exploration& found) {
-  Setup setup = found.trace ? found.trace->setup : model.setup;
-  setup.jitter |=
-      !found.trace || found.trace->violation->invariant != "progress";
-  return setup;
+  return found.trace ? JudgedSetup(found.trace->setup,
+                                   found.trace->violation->invariant)
+                     : JudgedSetup(model.setup, "");
 }
 
 nlohmann::json JsonOf(const Model& model, const Exploration& found,

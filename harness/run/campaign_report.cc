@@ -14,6 +14,7 @@
 #include "harness/run/discovery.h"
 #include "harness/run/expected.h"
 #include "harness/strategy/pct.h"
+#include "harness/trace/fault_model.h"
 #include "invariants/subject_invariants.h"
 #include "raft/base/version.h"
 
@@ -169,7 +170,10 @@ std::string WhatFell(const CampaignReport& report, const Fallen& fallen) {
       fallen.trace.subject ? fmt::format(" ({})", LevelOf(fallen)) : "",
       Plural(fallen.times, "run"),
       IsOfALoneSubject(report, fallen) ? ", shown in a cluster of one node" : "",
-      InsideAtlas(fallen.trace.setup) ? "" : kBeyondAtlas, "", kIndent,
+      InsideAtlas(JudgedSetup(fallen.trace.setup, fallen.violation.invariant))
+          ? ""
+          : kBeyondAtlas,
+      "", kIndent,
       Wrapped(
           fmt::format("seed {}: {}", fallen.seed, fallen.violation.evidence),
           TerminalWidth(), kIndent));
@@ -237,7 +241,9 @@ nlohmann::json JsonOf(const Fallen& fallen, const std::string& folder) {
           {"signature", fallen.signature},
           {"times", fallen.times},
           {"times_in_calls", fallen.times_in_calls},
-          {"outside_fault_model", OutsideFaultModel(fallen.trace.setup)},
+          {"outside_fault_model",
+           OutsideFaultModel(
+               JudgedSetup(fallen.trace.setup, fallen.violation.invariant))},
           {"strategy", fallen.trace.strategy},
           {"seed", fallen.seed},
           {"trace", PathOf(folder, fallen)},

@@ -24,6 +24,7 @@
 #include "harness/run/trace_facts_command.h"
 #include "harness/run/watched_trace.h"
 #include "harness/trace/backend_flags_command.h"
+#include "harness/trace/fault_model.h"
 #include "harness/trace/regression.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/trace.h"
@@ -115,12 +116,17 @@ nlohmann::json ViolationJson(const Trace& trace,
   return row;
 }
 
+Setup SetupOf(const Trace& trace, const ReplayResult& result) {
+  if (!result.violation) return trace.setup;
+  return JudgedSetup(trace.setup, result.violation->invariant);
+}
+
 // Nothing but the contradictions depends on why the trace was made.
 void ShowJson(const Trace& trace, const ReplayResult& result,
               const std::vector<std::string>& contradictions,
               nlohmann::json report) {
   report["actions"] = result.actions;
-  report["outside_fault_model"] = OutsideFaultModel(trace.setup);
+  report["outside_fault_model"] = OutsideFaultModel(SetupOf(trace, result));
   report["strategy"] = trace.strategy;
   report["seed"] = trace.seed;
   report["actions_in_trace"] = trace.actions.size();
@@ -190,7 +196,8 @@ void ShowText(const Trace& trace, const ReplayResult& result,
                result.no_ops);
   }
   if (!result.violation) fmt::print("{}", DescribeDrawn(result));
-  if (const std::string note = FaultModelNote(trace.setup); !note.empty()) {
+  const std::string note = FaultModelNote(SetupOf(trace, result));
+  if (!note.empty()) {
     fmt::print("\n{}\n", Wrapped(note, TerminalWidth()));
   }
 }

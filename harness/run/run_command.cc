@@ -31,6 +31,7 @@
 #include "harness/strategy/pct.h"
 #include "harness/strategy/strategies.h"
 #include "harness/trace/backend_flags_command.h"
+#include "harness/trace/fault_model.h"
 #include "harness/trace/files.h"
 #include "harness/trace/verdict/record_json_command.h"
 #include "harness/trace/watchdog.h"
@@ -95,7 +96,7 @@ void ShowFallen(const Options& options, const Fallen& fallen) {
   fmt::print(stderr, "\n{} violated: {}\n  seed {}, action {}{}\n",
              fallen.violation.invariant, fallen.violation.evidence, fallen.seed,
              fallen.trace.actions.size(),
-             InsideAtlas(fallen.trace.setup) ? "" : kBeyondAtlas);
+             InsideAtlas(JudgedSetup(fallen.trace.setup, fallen.violation.invariant)) ? "" : kBeyondAtlas);
   const std::string command = CommandOf(options, fallen);
   if (fallen.parent && IsShortCommand(command))
     fmt::print(stderr, "  run it again: {}\n", command);

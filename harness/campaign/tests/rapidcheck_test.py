@@ -41,6 +41,14 @@ class RapidCheckTest(unittest.TestCase):
         self.assertEqual(run["engines"]["rapidcheck"]["runs"], 200)
         self.assertGreater(run["engines"]["rapidcheck"]["actions"], 300_000)
 
+    def test_a_safety_violation_without_jitter_fails_the_next_campaign_too(self):
+        for search in ("--engines=explore",), ("--engines=random", "--set=jitter=off"):
+            code, _, store = self.campaign(CORE_MUTANT, *search, "--until-violation")
+            self.assertEqual(code, 1)
+            code, run, _ = self.campaign(CORE_MUTANT, "--engines=random", "--runs=1", "--steps=1",
+                                         "--store", str(store.path))
+            self.assertEqual((code, run["violations_left_out"]), (1, {}))
+
     def test_a_failure_is_shrunk_to_a_stored_trace(self):
         for program in (CORE_MUTANT, NODE_MUTANT):
             code, _, store = self.campaign(program, "--until-violation")
