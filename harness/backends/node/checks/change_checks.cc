@@ -45,7 +45,8 @@ bool ChangeChecks::HasWithheld(const raft::ConfChangeV2& change) const {
 void ChangeChecks::Stepping(const raft::Message& message,
                             const raft::Raft& core) {
   using enum raft::MessageType;
-  if (message.type == kAppResp || message.type == kHeartbeatResp) {
+  if (message.type == kAppResp || message.type == kHeartbeatResp ||
+      message.type == kVoteResp) {
     if (message.term == core.term()) NoteResponse(message);
     return;
   }
@@ -61,6 +62,11 @@ void ChangeChecks::Stepping(const raft::Message& message,
 void ChangeChecks::NoteResponse(const raft::Message& response) {
   Peer& peer = peers_[response.from];
   if (peer.term != response.term) peer = {.term = response.term};
+  if (response.type == raft::MessageType::kVoteResp) {
+    peer.is_sick =
+        raft::ConditionInVote(response) > raft::MemberCondition::kUnfit;
+    return;
+  }
   peer.response = ++responses_;
   if (response.type == raft::MessageType::kHeartbeatResp) {
     peer.heartbeat_tick = ticks_;

@@ -43,7 +43,7 @@ class ChangeChecks {
     raft::Index acknowledged = 0;  // In that term.
     uint64_t response = 0;         // The number of its last one.
     uint64_t heartbeat_tick = 0;   // Of its last response to a heartbeat.
-    bool is_sick = false;          // By that response.
+    bool is_sick = false;          // By that response, or a later vote.
   };
 
   void NoteResponse(const raft::Message& response);
