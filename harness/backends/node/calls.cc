@@ -260,7 +260,9 @@ void Calls::Begin(Call call) {
     raft::Answer answer = InvokeAndWait(open);
     is_blocked_ = false;
     done(std::move(answer));
-    return probe_.EndStep();
+    // An exception has cut the step short, and ends the process.
+    if (process_.failures().empty()) probe_.EndStep();
+    return;
   }
   open_.push_back(&open);
   const Call* const outer = std::exchange(invoking_, &open);

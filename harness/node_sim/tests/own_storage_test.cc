@@ -262,6 +262,13 @@ TEST(OwnStorage, ACorrectLogPasses) {
   EXPECT_TRUE(Simulate(WithOwnLog(DiskBug::kNone), {.runs = 60}));
 }
 
+TEST(OwnStorage, ALogMayThrowWhileACallerBlocks) {
+  EXPECT_TRUE(ReplayTrace(
+      WithOwnLog(DiskBug::kNone),
+      "harness/node_sim/tests/testdata/log_throws_in_a_blocking_call.textproto",
+      {.fail_if_stale = false}));
+}
+
 TEST(OwnStorage, ACommitIndexThatCameFromTheStateMayGoBackWithIt) {
   const auto backend =
       node_sim::OpenNodeBackend({WithOwnLog(DiskBug::kNone)}).value();
