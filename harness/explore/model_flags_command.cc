@@ -13,15 +13,18 @@
 namespace harness {
 namespace {
 
+bool IsNamed(const SetupField& field, const std::vector<std::string>& set) {
+  return std::ranges::any_of(set, [&](std::string_view assignment) {
+    return assignment.substr(0, assignment.find('=')) == field.name;
+  });
+}
+
 // Returns the first cluster setting of the file or of --set, or nothing.
 std::string_view ClusterSettingIn(const std::vector<std::string>& set,
                                   const Model& model) {
   for (const SetupField& field : SetupFields()) {
-    const auto names_it = [&](std::string_view assignment) {
-      return assignment.substr(0, assignment.find('=')) == field.name;
-    };
     if (model.setup.*field.member != DefaultModel().setup.*field.member ||
-        std::ranges::any_of(set, names_it)) {
+        IsNamed(field, set)) {
       return field.name;
     }
   }
@@ -80,12 +83,14 @@ raft::Result<std::vector<std::string>> TakeOptions(
 }
 
 // A backend may lack a default of models, or have one of its own.
-Setup WithDefaultsOf(const Backend& backend, Setup setup) {
+Setup WithDefaultsOf(const Backend& backend, Setup setup,
+                     const std::vector<std::string>& set = {}) {
   const Setup own = backend.DefaultCluster().setup;
   for (const SetupField& field : SetupFields()) {
     const auto member = field.member;
+    const bool has_own = own.*member != Setup().*member && !IsNamed(field, set);
     if (setup.*member == DefaultModel().setup.*member &&
-        (!backend.Takes(field) || own.*member != Setup().*member)) {
+        (!backend.Takes(field) || has_own)) {
       setup.*member = own.*member;
     }
   }
@@ -104,7 +109,8 @@ raft::Result<void> AddStart(const ModelFlags& flags, Trace trace,
       return valid;
   }
   Cluster cluster = ClusterOf(trace);
-  if (!flags.from) cluster.setup = WithDefaultsOf(backend, bounds.setup);
+  if (!flags.from)
+    cluster.setup = WithDefaultsOf(backend, bounds.setup, flags.set);
   for (const std::string& assignment : options) {
     if (auto set = backend.Set(assignment, cluster); !set) return set;
     trace.fingerprints.clear();
@@ -125,6 +131,7 @@ raft::Result<void> AddStart(const ModelFlags& flags, Trace trace,
                          options.empty() && cluster.settings.ignore.empty();
   if (as_stored) {
     for (Model* one : {&model.stored, &model.described}) {
+      one->setup = WithDefaultsOf(backend, one->setup);
       one->start = started->start;
       one->terms += started->terms - bounds.terms;
       one->in_flight += started->in_flight - bounds.in_flight;
