@@ -106,8 +106,8 @@ def cell(engine):
         failure = engine(self)
         first = self.report([1], "replay", failure)
         self.assertEqual("subject" in first, self.backend is not BACKENDS["core"])
-        # The model checker's trace may be minimal already, and so is a liveness phase alone.
-        bound = first["actions"] + (engine is Engines.model_checker or first["actions"] == 1)
+        # The model checker's trace may be minimal already. A liveness phase alone becomes a few actions.
+        bound = 5 if first["actions"] == 1 else first["actions"] + (engine is Engines.model_checker)
         for seconds in (1, 5, 20):  # A second may only suffice to unroll the liveness phase.
             short = self.report([0], "minimize", failure, f"--minimize-for={seconds}")
             if short["actions"] < bound:

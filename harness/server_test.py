@@ -152,7 +152,7 @@ class ServerTest(unittest.TestCase):
 
     def test_a_snapshot_loop_is_a_trace_that_replays_shrinks_and_is_plotted(self):
         self.install("planted_server")
-        found, = self.search(1, *LOOPS, "--steps", 6000, "--runs", 20)["violations"]
+        found, = self.search(1, *LOOPS, "--steps", 6000, "--runs", 20, "--seed", 3)["violations"]
         self.assertEqual(found["signature"], "progress_under_load: snapshots")
         self.assertRegex(found["evidence"], r"the bound is [34] \(links of \d+ kB/s.* writes/s")
         replay = self.raftproof(1, "replay", found["trace"],

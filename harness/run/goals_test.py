@@ -217,7 +217,7 @@ class GoalsTest(unittest.TestCase):
         busy = self.report(BUSY_NODE)
         self.assertLessEqual(NODE_GOALS, reached(busy))
         aimed = self.report(
-            "--strategy=episodes --runs=200 drive=node nodes=3 identity=checked "
+            "--strategy=episodes --seed=201 --runs=200 drive=node nodes=3 identity=checked "
             "snapshot_chunk_bytes=40 snapshot_every=1 log_kept_max=0"
         )
         self.assertLessEqual(CATCH_UP_GOALS | CHUNK_GOALS, reached(aimed))

@@ -103,8 +103,8 @@ struct OptionRow : OptionSpec {
   using Setter = void (*)(Library&, uint64_t);
   struct Field {  // See LIBRARY_FIELD.
     std::string_view name;
-    Setter set;
-    uint64_t standard;
+    Setter set = nullptr;
+    uint64_t standard = 0;
   };
 
   OptionRow(std::string_view name, Member member,

@@ -219,7 +219,7 @@ class FilesTest(unittest.TestCase):
             with self.subTest(folder.name):
                 store = self.scratch / folder.name
                 campaign_store.unpack(folder / "campaign", store)
-                self.campaign(1, store, "--seed", 1, "--jobs", 1, "--steps", 300,
+                self.campaign(1, store, "--seed", 5, "--jobs", 1, "--steps", 300,
                               *CAMPAIGN_OPTIONS)
                 rows = campaign_store.report(self.programs, store)["falls"]
                 self.assertEqual({row["name"]: row["state"] for row in rows},

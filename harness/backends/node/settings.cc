@@ -11,12 +11,14 @@ namespace harness::node_sim {
 
 namespace {
 
-LibraryOptions LibraryOptionsOf(const Settings& settings) {
+// `Part` is one of the bases of LibraryOptions.
+template <typename Part>
+Part LibraryOptionsOf(const Settings& settings) {
   LibraryOptions options;
   for (const SettingsRow& row : SettingsRows()) {
     if (row.set != nullptr) row.set(options, settings.*row.member);
   }
-  return options;
+  return static_cast<Part&&>(options);
 }
 
 }  // namespace
@@ -142,7 +144,7 @@ std::optional<Settings> WithRaisedLimits(Settings settings) {
 }
 
 raft::NodeOptions NodeOptionsOf(const Settings& settings, raft::NodeId id) {
-  raft::NodeOptions options = LibraryOptionsOf(settings);
+  auto options = LibraryOptionsOf<raft::NodeOptions>(settings);
   options.config = CoreConfigOf(settings.setup.Of(id), id);
   if (id <= settings.setup.members()) {
     for (raft::NodeId peer = 1; peer <= settings.setup.nodes; ++peer) {
@@ -154,7 +156,7 @@ raft::NodeOptions NodeOptionsOf(const Settings& settings, raft::NodeId id) {
 }
 
 raft::durable::DiskOptions DiskOptionsOf(const Settings& settings) {
-  raft::durable::DiskOptions options = LibraryOptionsOf(settings);
+  auto options = LibraryOptionsOf<raft::durable::DiskOptions>(settings);
   options.log_directory = kLogDirectory;
   options.snapshot_directory = kSnapshotDirectory;
   return options;

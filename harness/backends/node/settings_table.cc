@@ -247,14 +247,14 @@ std::vector<SettingsRow> MakeRows() {
 // numbers from its smallest one on.
 std::vector<SettingsRow> Completed(std::vector<SettingsRow> rows) {
   for (SettingsRow& row : rows) {
-    if (row.standard && std::ranges::count(row.values, *row.standard,
-                                           &OptionValue::number) == 0) {
+    const uint64_t standard = row.standard.value_or(row.values.front().number);
+    if (std::ranges::count(row.values, standard, &OptionValue::number) == 0) {
       uint64_t total = 0;
       for (OptionValue& value : row.values) {
         total += value.weight;
         value.weight *= kDefaults.one_in - 1;
       }
-      row.values.emplace_back(*row.standard, total, "default");
+      row.values.emplace_back(standard, total, "default");
     }
     if (row.scale == Scale::kNone) continue;
     row.least = row.most = kScaledValueMax;

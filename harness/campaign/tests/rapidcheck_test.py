@@ -50,8 +50,8 @@ class RapidCheckTest(unittest.TestCase):
             self.assertEqual((code, run["violations_left_out"]), (1, {}))
 
     def test_a_failure_is_shrunk_to_a_stored_trace(self):
-        for program in (CORE_MUTANT, NODE_MUTANT):
-            code, _, store = self.campaign(program, "--until-violation")
+        for program, *words in (CORE_MUTANT, "--set=drive=atomic"), (NODE_MUTANT,):
+            code, _, store = self.campaign(program, *words, "--until-violation")
             self.assertEqual(code, 1)
             (name, record), = stored.violations(store).items()
             trace, = stored.files(store, name)

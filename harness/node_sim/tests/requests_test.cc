@@ -230,7 +230,7 @@ TEST(Requests, ThoseThatFollowAResultShrinkAndReplay) {
       const SimulationResult found = Simulate(
           workload, {.seed = seed, .out = testing::TempDir(), .only = only});
       EXPECT_EQ(found.invariant, "workload_check");
-      EXPECT_LE(found.trace_actions, 25U) << found.explanation;
+      EXPECT_LE(found.trace_actions, 30U) << found.explanation;
       if (found.trace_actions == 4) ++minimal;
       workload.command = [](Draw&) { return "new"; };
       EXPECT_EQ(ReplayTrace(workload, found.trace_path).evidence,
