@@ -80,7 +80,7 @@ def unminimized(engines: Engines) -> Engines:
     def make(store: Store) -> list[Engine]:
         for engine in (made := engines(store)):
             if isinstance(engine, RapidCheck):
-                engine.options.append("--no-minimize")
+                engine.options = [*engine.options, "--no-minimize"]
         return made
 
     return make
