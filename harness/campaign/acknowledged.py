@@ -61,10 +61,10 @@ def failing_trace(tool: Any, traces: list[Trace], scratch: pathlib.Path) -> tupl
     """A file that fails with the signature, if there is one, and whether it does so every time."""
     for trace in traces:
         signature = trace.record["signature"]
-        for fell in replay(tool, trace.path, signature, scratch).findings:
-            if fell.signature == signature:
-                return fell.exhibit, all(
-                    replay(tool, fell.exhibit, signature, scratch / "again", other_seeds=False).result is Result.SAME
+        for violation in replay(tool, trace.path, signature, scratch).findings:
+            if violation.signature == signature:
+                return violation.exhibit, all(
+                    replay(tool, violation.exhibit, signature, scratch / "again", other_seeds=False).result is Result.SAME
                     for _ in range(REPEATS))
     return None, False
 

@@ -40,14 +40,14 @@ class Examination:
         is_identified = not old["signature"].startswith(falls.UNIDENTIFIED)
         if not (trace.path and found.findings) or (is_identified and found.result is not Result.SAME):
             return
-        fell = found.findings[0]
-        fell.exhibit, fell.story, name = trace.path, trace.story, falls.name_of(fell.signature)
+        violation = found.findings[0]
+        violation.exhibit, violation.story, name = trace.path, trace.story, falls.name_of(violation.signature)
         if is_identified:
-            file = trace_set.add(self.store, dict(old, signature=fell.signature), trace.origin | {"signed": True},
+            file = trace_set.add(self.store, dict(old, signature=violation.signature), trace.origin | {"signed": True},
                                  trace.path.read_bytes(), trace.path.suffix, trace.story, trace.file)
             self.findings.before.setdefault(name, self.findings.before.get(trace.name, falls.KNOWN))
         else:
-            file = self.findings.keep(fell, trace.origin | {"time": self.campaign.now()})
+            file = self.findings.keep(violation, trace.origin | {"time": self.campaign.now()})
         if trace.is_marked:
             trace_set.mark(self.store, name, file)
         if (name, file) != (trace.name, trace.file):
@@ -85,10 +85,10 @@ class Examination:
                     found = replay(tool, one.path, "", pathlib.Path(tempfile.mkdtemp(dir=self.folder)))
                     why = found.why or ("its trace has another signature" if found.findings else "its trace passes")
                     has_run |= found.has_check and found.why != UNFINISHED
-                    for fell in found.findings:
-                        met += [fell] * fell.inside_atlas
-                        if falls.name_of(fell.signature) == one.name:
-                            self.findings.excuses[one.name] = fell.inside_atlas
+                    for violation in found.findings:
+                        met += [violation] * violation.inside_atlas
+                        if falls.name_of(violation.signature) == one.name:
+                            self.findings.excuses[one.name] = violation.inside_atlas
             if why and one.name not in self.findings.excuses:
                 self.say(one_line(f"{one.path} excuses nothing: {why}; delete it, or acknowledge the violation again"))
                 if has_run:
@@ -96,27 +96,27 @@ class Examination:
                                                 f"a regression; run `rm {shlex.quote(os.path.relpath(one.path))}`"))
                 else:
                     self.findings.void.append(one_line(one.path.name))
-        for fell in met:
-            self.see_acknowledged(fell)
+        for violation in met:
+            self.see_acknowledged(violation)
 
-    def see_acknowledged(self, fell: Any) -> None:
+    def see_acknowledged(self, violation: Any) -> None:
         """No search has found its trace, so none could retire it. An excused one is therefore marked at once."""
-        name = falls.name_of(fell.signature)
+        name = falls.name_of(violation.signature)
         stored = {one.file for one in trace_set.traces(self.store, name, trace_set.record_of(self.store, name))}
-        file = self.findings.keep(fell, falls.origin(time=self.campaign.now()))
+        file = self.findings.keep(violation, falls.origin(time=self.campaign.now()))
         if file not in stored and self.findings.is_excused(name, inside=True):
             trace_set.mark(self.store, name, file)
-        self.findings.see(fell, file)
+        self.findings.see(violation, file)
 
     def examine(self, trace: Trace, tool: Any) -> Replay:
         """A marked trace needs no further pass, so its own seed is enough."""
         signature = trace.record["signature"] * trace.origin["signed"]
         found = replay(tool, trace.path, signature, self.folder, not trace.is_marked, trace.origin["runs"])
-        for fell in found.findings:
-            if fell.exhibit == trace.path and falls.name_of(fell.signature) == trace.name:
-                self.findings.see(fell, trace.file)
+        for violation in found.findings:
+            if violation.exhibit == trace.path and falls.name_of(violation.signature) == trace.name:
+                self.findings.see(violation, trace.file)
             else:
-                self.findings.see(fell, self.findings.keep(fell, trace.origin | {"time": self.campaign.now()}))
+                self.findings.see(violation, self.findings.keep(violation, trace.origin | {"time": self.campaign.now()}))
         if not trace.is_marked and found.result is Result.PASS:
             trace_set.mark(self.store, trace.name, trace.file)
         elif not trace.is_marked:

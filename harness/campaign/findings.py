@@ -29,32 +29,32 @@ class Findings:
         """A trace outside the fault model fails on correct code, so it excuses nothing inside."""
         return name in self.excuses and (self.excuses[name] or not inside)
 
-    def see(self, fell: Fell, file: str) -> str:
+    def see(self, violation: Fell, file: str) -> str:
         """Notes that a stored trace has failed. Returns the violation's name."""
-        name: str = falls.name_of(fell.signature)
-        fails = not self.is_excused(name, fell.inside_atlas)
+        name: str = falls.name_of(violation.signature)
+        fails = not self.is_excused(name, violation.inside_atlas)
         self.files[name].add(file)
-        self.signatures.add(fell.signature)
+        self.signatures.add(violation.signature)
         if name not in self.states or (fails and name not in self.failing):
-            before = self.before.get(name, falls.NEW if fell.replays else falls.FLAKY) if fails else falls.KNOWN
+            before = self.before.get(name, falls.NEW if violation.replays else falls.FLAKY) if fails else falls.KNOWN
             self.states[name] = falls.RETURNED if before == falls.FIXED else before
             self.failing.update([name] * fails)
             self.on_change(name)
         return name
 
-    def keep(self, fell: Fell, origin: Record) -> str:
+    def keep(self, violation: Fell, origin: Record) -> str:
         """Stores the trace of a violation, and returns the name of its file."""
-        first = falls.occurrence(origin["time"], origin["engine"], fell.seed, fell.command, fell.evidence,
+        first = falls.occurrence(origin["time"], origin["engine"], violation.seed, violation.command, violation.evidence,
                                  self.build["commit"], self.build.get("version", ""))
-        record = falls.fall(fell.signature, fell.kind, first, fell.inside_atlas, fell.black_box)
-        origin = origin | {"inside": fell.inside_atlas, "flaky": not fell.replays, "signed": True}
-        if not fell.exhibit:
+        record = falls.fall(violation.signature, violation.kind, first, violation.inside_atlas, violation.black_box)
+        origin = origin | {"inside": violation.inside_atlas, "flaky": not violation.replays, "signed": True}
+        if not violation.exhibit:
             return trace_set.add(self.store, record, origin)
-        return trace_set.add(self.store, record, origin, fell.exhibit.read_bytes(), fell.exhibit.suffix, fell.story)
+        return trace_set.add(self.store, record, origin, violation.exhibit.read_bytes(), violation.exhibit.suffix, violation.story)
 
-    def add(self, fell: Fell, origin: Record) -> str:
+    def add(self, violation: Fell, origin: Record) -> str:
         """Stores a violation and sees it. Returns its name."""
-        name = self.see(fell, self.keep(fell, origin))
+        name = self.see(violation, self.keep(violation, origin))
         trace_set.trim(self.store, name, self.files[name])
         return name
 

@@ -54,7 +54,7 @@ def count(program: Any, name: str, settings: Sequence[str], first: int, most: in
             if (outcome := piece.outcome()).died or outcome.end <= seed:
                 return 0, times
             seed = outcome.end
-            times.update({falls.name_of(fell.signature): fell.times for fell in outcome.falls})
+            times.update({falls.name_of(violation.signature): violation.times for violation in outcome.falls})
     return seed - first, times
 
 

@@ -35,12 +35,12 @@ def replay(tool: Any, path: pathlib.Path | None, signature: str, folder: pathlib
         return Replay(Result.STALE, why="it has no trace to replay")
     if isinstance(tool, Engine):
         try:
-            fell = tool.falls_with(path)
+            violation = tool.falls_with(path)
         except Unchecked as why:
             return Replay(Result.STALE, why=str(why), has_check=False)
-        if not fell:
+        if not violation:
             return Replay(Result.PASS)
-        found = Replay(Result.SAME if signature in ("", fell.signature) else Result.OTHER, [fell])
+        found = Replay(Result.SAME if signature in ("", violation.signature) else Result.OTHER, [violation])
     elif report := tool.test(path, f"--out={folder}", *[f"--signature={signature}"] * bool(signature),
                              *["--other-seeds=0"] * (not other_seeds)):
         found = Replay(Result(report["result"]), why=report["why_stale"], has_check=not report["lacks_check"])

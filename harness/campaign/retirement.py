@@ -64,7 +64,7 @@ class Retirement:
         outcomes = [outcome for _, outcome in slices]
         self.seconds_left -= time.monotonic() - began
         # A run ends at its first violation, so it tests nothing after that.
-        ended = sum(fell.times for one in outcomes for fell in one.falls)
+        ended = sum(violation.times for one in outcomes for violation in one.falls)
         if 2 * ended >= sum(seeds for seeds, _ in slices) or any(
                 one.died or one.doubt or one.ineffective for one in outcomes):
             return
